@@ -29,6 +29,8 @@ export interface Journal {
   forget(jobId: string): void;
   /** One event and its place in the stream; null if there is none. Fails with `bus-away`. */
   peek(log: string, n: number): Promise<{ readonly sequence: number; readonly event: unknown } | null>;
+  /** The same for the event of the log that was stored last. */
+  peekLast(log: string): ReturnType<Journal["peek"]>;
   /** The events of one log, in order. */
   read(log: string): Promise<JournalEvent[]>;
   /** The same for display, without waiting: if NATS is unavailable, reads this controller's file. Fails with `bus-away`. */

@@ -222,7 +222,15 @@ class StoredJournal implements Journal {
   }
 
   async peek(log: string, n: number): ReturnType<Journal["peek"]> {
-    const found = await readMessage(this.#bus, journalSubject(checkLogName(log), n));
+    return await this.#peekAt(journalSubject(checkLogName(log), n));
+  }
+
+  async peekLast(log: string): ReturnType<Journal["peek"]> {
+    return await this.#peekAt(logSubject(checkLogName(log)));
+  }
+
+  async #peekAt(subject: string): ReturnType<Journal["peek"]> {
+    const found = await readMessage(this.#bus, subject);
     return found && { sequence: found.sequence, event: decodeBody(Buffer.from(found.bytes).toString()).event };
   }
 

@@ -19,6 +19,8 @@ import { listAttempts } from "../cluster/plan/unfinished/changes.ts";
 import { addLostTask, doubtUnfinishedJobs, type LostTask } from "../cluster/plan/unfinished/update-changes.ts";
 import {
   compareNewestFirst,
+  type Outline,
+  outlineOf,
   type RunSearch,
   type RunSummary,
   summarizeRun,
@@ -32,11 +34,12 @@ import type { ClusterRegistry, KnownCluster } from "../store/cluster-registry.ts
 import type { EventStore } from "../store/event-store.ts";
 import { findRunSummary, type StoredState } from "../store/projection.ts";
 import type { ExecutorRegistry } from "./execution/executor-registry.ts";
+import { Outlines } from "./outlines.ts";
 import type { RunRecord } from "./run-requests.ts";
 
 export interface RunRegistryDependencies {
   readonly store: EventStore;
-  readonly journal: Pick<Journal, "readForDisplay" | "peek">;
+  readonly journal: Pick<Journal, "readForDisplay" | "peek" | "peekLast">;
   readonly executors: ExecutorRegistry;
   readonly clusters: ClusterRegistry;
   readonly definitions: ReadonlyMap<string, Definition>;
@@ -46,11 +49,30 @@ export interface RunRegistryDependencies {
   readonly leader: () => string | null;
 }
 
+/** A run that a list has come to. It has a summary unless only its outline was read. */
+interface FoundRun {
+  readonly outline: Outline;
+  readonly summary?: RunSummary;
+}
+
+/** Finds where a run belongs among runs that are sorted newest first. */
+function findPlace(sorted: readonly FoundRun[], { outline }: FoundRun): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    if (compareNewestFirst((sorted[middle] as FoundRun).outline, outline) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
 export class RunRegistry {
+  readonly outlines: Outlines;
   readonly #dependencies: RunRegistryDependencies;
 
   constructor(dependencies: RunRegistryDependencies) {
     this.#dependencies = dependencies;
+    this.outlines = new Outlines(dependencies.journal);
   }
 
   /** Lists the open runs and the last that have ended, newest first. A `cluster` of null means all clusters. */
@@ -70,15 +92,20 @@ export class RunRegistry {
     const named = cluster === null ? [...this.#dependencies.store.state.newest.keys()] : [cluster];
     const clusters = search ? named.filter(search.hasCluster) : named;
     const listed: RunSummary[] = [];
-    // The newest run of each cluster that is not listed yet.
-    const next = await Promise.all(clusters.map((name) => this.#before(name, this.#newest(name) + 1)));
-    for (;;) {
-      const [run] = next.filter((one) => one !== null).sort(compareNewestFirst);
-      if (!run || (search && run.startedAtMs < search.sinceMs)) return listed;
-      if (!search || search.matches(run)) listed.push(run);
-      if (listed.length === max) return listed;
-      next[next.indexOf(run)] = await this.#before(run.cluster, numberOf(run.id).number ?? 0);
+    const firsts = await Promise.all(clusters.map((name) => this.#before(name, this.#newest(name) + 1)));
+    // The newest run of each cluster that was not looked at yet. The newest of all comes first.
+    const next = firsts.filter((one) => one !== null).sort((a, b) => compareNewestFirst(a.outline, b.outline));
+    for (let found = next.shift(); found; found = next.shift()) {
+      const { outline } = found;
+      if (search && outline.startedAtMs < search.sinceMs) break;
+      const run = (search?.matches(outline) ?? true) && (found.summary ?? (await this.#readSummary(outline.id)));
+      if (run) listed.push(run);
+      if (listed.length === max) break;
+      const { series, number } = numberOf(outline.id);
+      const older = await this.#before(series, number ?? 0);
+      if (older) next.splice(findPlace(next, older), 0, older);
     }
+    return listed;
   }
 
   /**
@@ -159,15 +186,21 @@ export class RunRegistry {
   #newest = (cluster: string): number => this.#dependencies.store.state.newest.get(cluster) ?? 0;
 
   /** Finds the cluster's newest run with a number below `number`. */
-  async #before(cluster: string, number: number): Promise<RunSummary | null> {
+  async #before(cluster: string, number: number): Promise<FoundRun | null> {
     for (let n = this.#dependencies.store.state.follows.get(`${cluster}.${number}`) ?? number - 1; n > 0; n -= 1) {
       const id = `${cluster}.${n}`;
       const known = findRunSummary(this.#dependencies.store.state, id);
-      if (known) return known;
-      const run = await this.#readRun(id);
-      if (run) return summarizeRun(run);
+      const outline = known ? null : await this.outlines.read(cluster, n);
+      if (outline) return { outline };
+      const summary = known ?? (await this.#readSummary(id));
+      if (summary) return { outline: outlineOf(summary), summary };
     }
     return null;
+  }
+
+  async #readSummary(id: string): Promise<RunSummary | null> {
+    const run = await this.#readRun(id);
+    return run && summarizeRun(run);
   }
 
   async #readRun(id: string): Promise<Run | null> {

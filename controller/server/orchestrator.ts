@@ -31,6 +31,7 @@ import type { KnownCluster, Unusable } from "../store/cluster-registry.ts";
 import type { DesiredState } from "../store/desired-state/desired-state.ts";
 import type { EventStore, Since } from "../store/event-store.ts";
 import { FLEET_LOG, type FleetEvent, type Restore } from "../store/fleet-events.ts";
+import { JOB_LOG } from "../store/jobs/job-events.ts";
 import { findRefusal } from "../store/jobs/occupancy.ts";
 import type { NotifiedEvent } from "../store/notified.ts";
 import { mutesLog, notifiedLog, readDesiredState } from "../store/projection.ts";
@@ -267,6 +268,7 @@ export class Orchestrator implements OrchestratorApi {
   openRuns: OrchestratorApi["openRuns"] = (cluster) => this.#parts.runs.open(cluster);
   runs: OrchestratorApi["runs"] = (cluster) => this.#parts.runs.all(cluster);
   listRuns: OrchestratorApi["listRuns"] = (...request) => this.#parts.runs.list(...request);
+  readJobOutline: OrchestratorApi["readJobOutline"] = (number) => this.#parts.runs.outlines.read(JOB_LOG, number);
   results: OrchestratorApi["results"] = (cluster) => this.#parts.store.state.results.get(cluster) ?? NO_RESULTS;
   listNotifiedClusters = (): readonly string[] => [...this.#parts.store.state.notified.keys()];
   notified: OrchestratorApi["notified"] = (cluster) => this.#parts.store.state.notified.get(cluster) ?? [];

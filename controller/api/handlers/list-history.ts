@@ -5,11 +5,11 @@ import { MusterError } from "../../../shared/errors.ts";
 import type { ListRunsRequest } from "../../../shared/wire/generated/muster/controller/v1/ListRunsRequest.ts";
 import type { ListRunsResponseInput } from "../../../shared/wire/generated/muster/controller/v1/ListRunsResponse.ts";
 import type { RunInfoInput } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
-import { compareNewestFirst } from "../../cluster/run/earlier/summarize-run.ts";
+import { compareNewestFirst, type Outline, outlineOf } from "../../cluster/run/earlier/summarize-run.ts";
+import { MAX_OUTLINES } from "../../runtime/outlines.ts";
 import type { Job } from "../../store/jobs/job.ts";
 import { readJobNumber } from "../../store/jobs/past-jobs.ts";
-import type { ApiContext } from "../context.ts";
-import { requireChoices, selectClusters } from "../context.ts";
+import { type ApiContext, requireChoices, selectClusters } from "../context.ts";
 import { decodeCursor, encodeCursor } from "../cursors.ts";
 import { jobInfo } from "../messages/job-message.ts";
 import { describeRunPower } from "../messages/power-message.ts";
@@ -19,8 +19,6 @@ import type { OrchestratorApi } from "../orchestrator-api.ts";
 const STATES = ["running", "paused", "aborting", "done", "failed", "aborted"];
 const CURSOR = z.tuple([z.number(), z.string()]);
 const TIME = z.union([z.iso.date(), z.iso.datetime({ offset: true }), z.iso.datetime({ offset: true, precision: -1 })]);
-/** Each old run is read from the journal. */
-const MAX_SEARCHED = 20_000;
 
 const compareRows = (a: RunInfoInput, b: RunInfoInput): number => {
   const toKey = ({ id = "", startedMs }: RunInfoInput) => ({ id, startedAtMs: Number(startedMs) });
@@ -43,16 +41,16 @@ export async function listHistory(
   const runs = await orchestrator.listRuns(cluster || null, limit + 1, {
     hasCluster,
     sinceMs,
-    matches: (run) => matches(runInfo(run, "")),
+    matches,
   });
   const sentences = new Map(orchestrator.openRuns(cluster || null).map(({ run, sentence }) => [run.id, sentence]));
   const rows = runs.map(
     (run): RunInfoInput => ({ ...runInfo(run, sentences.get(run.id) ?? ""), ...describeRunPower(orchestrator, run) }),
   );
-  for await (const job of request.orders ? readJobs(orchestrator) : []) {
+  for await (const job of request.orders ? outlineJobs(orchestrator, clock.wall()) : []) {
     if (job.startedAtMs < (runs[limit]?.startedAtMs ?? sinceMs) || rows.length - runs.length > limit) break;
-    const row = jobInfo(orchestrator, job, clock.wall());
-    if (matches(row) && job.clusters.some(hasCluster)) rows.push(row);
+    if (matches(job) && job.clusters?.some(hasCluster))
+      rows.push(jobInfo(orchestrator, await orchestrator.jobs.read(job.id), clock.wall()));
   }
   if (request.orders) rows.sort(compareRows);
   const last = rows.length > limit ? rows[limit - 1] : undefined;
@@ -62,38 +60,50 @@ export async function listHistory(
 function createRowFilter(
   { states, startedBy, ticket, until, cursor }: ListRunsRequest,
   wallMs: number,
-): (row: RunInfoInput) => boolean {
+): (row: Outline) => boolean {
   requireChoices("state", states, STATES);
   const untilMs = parseTime("until", until, wallMs) ?? Number.POSITIVE_INFINITY;
   const last = decodeCursor(cursor, CURSOR);
   let searched = 0;
   return (row) => {
-    const { who = "", state = "" } = row;
-    if (++searched > MAX_SEARCHED)
+    const { who, state } = row;
+    if (++searched > MAX_OUTLINES)
       throw new MusterError(
         "bad-input",
-        `this search would read over ${MAX_SEARCHED} runs; name a cluster, or give since`,
+        `this search would read over ${MAX_OUTLINES} runs; name a cluster, or give since`,
       );
     // Such as "root for ann@db-admin".
     const names = [who, ...who.split(" for ").flatMap((name) => [name, name.split("@")[0]])];
     return (
-      Number(row.startedMs) < untilMs &&
+      row.startedAtMs < untilMs &&
       (states.length === 0 || states.includes(state)) &&
       (startedBy === "" || names.includes(startedBy)) &&
       (!ticket || row.ticket === ticket) &&
-      (!last || compareRows({ startedMs: last[0], id: last[1] }, row) < 0)
+      (!last || compareNewestFirst({ startedAtMs: last[0], id: last[1] }, row) < 0)
     );
   };
 }
 
 /** Newest first. A restore skips numbers, and the jobs before such a gap are found only while the controller lists them. */
-async function* readJobs({ jobs }: OrchestratorApi): AsyncGenerator<Job> {
-  const listed = (await jobs.list(null)).map(({ id }) => readJobNumber(id));
+async function* outlineJobs(orchestrator: OrchestratorApi, wallMs: number): AsyncGenerator<Outline> {
+  const { jobs } = orchestrator;
+  const newest = new Map((await jobs.list(null)).map((job) => [readJobNumber(job.id), job]));
+  const listed = [...newest.keys()];
+  const outlineJob = (job: Job): Outline => ({
+    ...outlineOf(job),
+    clusters: job.clusters,
+    // An open job also counts as paused if one of its runs is.
+    ...(job.status.is !== "ended" && { state: jobInfo(orchestrator, job, wallMs).state ?? "" }),
+  });
   for (let number = listed[0] ?? 0; number > 0; ) {
-    const job = await jobs.read(`order.${number}`).catch((error: unknown) => {
-      if (error instanceof MusterError && error.code === "not-found") return null;
-      throw error;
-    });
+    const known = newest.get(number);
+    const outline = known ? outlineJob(known) : await orchestrator.readJobOutline(number);
+    const job =
+      outline ??
+      (await jobs.read(`order.${number}`).then(outlineJob, (error: unknown) => {
+        if (error instanceof MusterError && error.code === "not-found") return null;
+        throw error;
+      }));
     if (job) yield job;
     number = job ? number - 1 : (listed.find((one) => one < number) ?? 0);
   }

@@ -1,6 +1,7 @@
 /** Runs that have ended leave the controller's memory, and are read from the journal when somebody asks. */
 import { readdir, readlink } from "node:fs/promises";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import type { Outline } from "../../../controller/cluster/run/earlier/summarize-run.ts";
 import { RunRegistry } from "../../../controller/runtime/run-registry.ts";
 import { ClusterRegistry } from "../../../controller/store/cluster-registry.ts";
 import { EventStore } from "../../../controller/store/event-store.ts";
@@ -25,7 +26,7 @@ async function afterManyRuns(before: () => void = () => undefined) {
   const idle = { executors: { of: () => undefined } as never, speed: 1, leader: () => null };
   const held = onlyInstalled(definitions);
   const clusters = new ClusterRegistry({ definitions, held, log, inUse: () => null, without: () => [] });
-  return { store, runs: new RunRegistry({ ...idle, store, journal, clusters, definitions, held }) };
+  return { store, journal, runs: new RunRegistry({ ...idle, store, journal, clusters, definitions, held }) };
 }
 
 async function listOpenLogs() {
@@ -42,6 +43,34 @@ test("only the outlines of the newest runs stay, and a list of all reads the oth
   expect(all.map(({ id }) => id)).toEqual(Array.from({ length: RUNS }, (_, i) => `bi.${RUNS - i}`));
   expect(await runs.list("bi", 3)).toEqual(runs.all("bi").slice(0, 3));
   expect(all.at(-1)).toEqual({ ...all[0], id: "bi.1" });
+});
+
+test("a search reads two events of each old run, and none again, and finds the same while NATS is away", async () => {
+  let [requests, isAway] = [0, false];
+  const countRequest = (): void => {
+    requests += 1;
+    if (isAway) throw away();
+  };
+  const { runs, journal } = await afterManyRuns(countRequest);
+  const read = vi.spyOn(journal, "readForDisplay");
+  const seen: Outline[] = [];
+  const search = {
+    hasCluster: () => true,
+    sinceMs: 0,
+    matches: (run: Outline) => seen.push(run) > 0 && run.id === "bi.2",
+  };
+  isAway = true;
+  const found = await runs.list(null, 5, search);
+  const ofWholeLogs = seen.splice(0);
+  expect(found.map(({ id }) => id)).toEqual(["bi.2"]);
+  isAway = false;
+  read.mockClear();
+  expect(await runs.list(null, 5, search)).toEqual(found);
+  expect(seen).toEqual(ofWholeLogs);
+  expect(read.mock.calls).toEqual([["bi.2"]]);
+  requests = 0;
+  expect(await runs.list(null, 5, { ...search, matches: () => false })).toEqual([]);
+  expect(requests).toBe(0);
 });
 
 test("a run that has ended is shown whole, also from this controller's disk while NATS is away", async () => {

@@ -126,12 +126,31 @@ export function summarizeRun(run: Run): RunSummary {
   };
 }
 
+/** What a search looks at in a run or job. */
+export interface Outline extends Pick<RunSummary, "id" | "startedAtMs" | "who" | "ticket"> {
+  /** How it has ended, or else its status. */
+  readonly state: string;
+  /** Only a job has them. */
+  readonly clusters?: readonly string[];
+}
+
+export const outlineOf = ({
+  id,
+  startedAtMs,
+  who,
+  ticket,
+  status,
+}: Omit<Outline, "state"> & { readonly status: { readonly is: string; readonly how?: string } }): Outline => ({
+  ...{ id, startedAtMs, who, ticket },
+  state: status.is === "ended" ? (status.how ?? "") : status.is,
+});
+
 /** Narrows a list of runs. */
 export interface RunSearch {
   readonly hasCluster: (cluster: string) => boolean;
   /** The search ends at the first run that began earlier. */
   readonly sinceMs: number;
-  readonly matches: (run: RunSummary) => boolean;
+  readonly matches: (run: Outline) => boolean;
 }
 
 type Begun = Pick<RunSummary, "id" | "startedAtMs">;

@@ -21,8 +21,8 @@ async function lead(home: string, epoch: number) {
   const store = new EventStore({ journal, log, onLost: () => undefined, snapshotEvery: 1 });
   await store.replay();
   const parts = { journal, store };
-  const jobs = new JobRegistry({ kinds: JOB_KINDS, ...parts, runs: new RunRegistry(parts as never) } as never);
-  return { store, jobs };
+  const runs = new RunRegistry(parts as never);
+  return { store, runs, jobs: new JobRegistry({ kinds: JOB_KINDS, ...parts, runs } as never) };
 }
 
 test("a forgotten order is read whole, and what followed from it is still known, also from a snapshot", async () => {
@@ -45,6 +45,9 @@ test("a forgotten order is read whole, and what followed from it is still known,
   expect(jobs.all()).toHaveLength(JOBS_REMEMBERED);
   expect(jobs.find("order.2")).toBeUndefined();
   expect(await jobs.read("order.2")).toEqual(second);
+  const { startedAtMs, who, ticket, clusters } = await jobs.read("order.2");
+  const outline = { id: "order.2", state: "done", startedAtMs, who, ticket, clusters };
+  expect(await next.runs.outlines.read("order", 2)).toEqual(outline);
   expect((await jobs.list("old")).map(({ id }) => id)).toEqual(["order.3", "order.2", "order.1"]);
   expect(jobs.findIdByKey("key-1")).toBe("order.1");
   expect(jobs.nextId()).toEqual({ id: `order.${last + 1}` });
