@@ -1,8 +1,9 @@
-/** Stands in for the agents of AtScale clusters: they report, answer probes, and stop and start their nodes at once. */
+/** Stands in for the agents of clusters: they report, answer probes, and stop and start their nodes at once. */
 
 import { probesOf } from "../../controller/cluster/plan/required-probes.ts";
 import type { Bus } from "../../shared/bus/bus.ts";
 import type { Cluster, ClusterNode } from "../../shared/cluster/cluster.ts";
+import type { Definition } from "../../shared/definition/schema.ts";
 import { encodeObservation, type Yield } from "../../shared/state/observation.ts";
 import { agentSubject, PRESENCE_REQUEST, stateSubject } from "../../shared/subjects.ts";
 import { agentHeartbeatCodec } from "../../shared/wire/codecs.ts";
@@ -20,15 +21,33 @@ interface Host {
   token: number;
 }
 
+export interface PlayedProduct {
+  readonly definition: Definition;
+  /** Where a controller finds the definition, unless it is bundled. */
+  readonly folder?: string;
+  /** The values of a node's probes, by probe. */
+  readValues(cluster: string, node: ClusterNode, isUp: boolean): Readonly<Record<string, unknown>>;
+}
+
+export const PLAYED_ATSCALE: PlayedProduct = {
+  definition: atscale,
+  readValues: (cluster, { roles: [role = ""] }, isUp) => {
+    const members = role === "engine" ? listing(leader(`${cluster}-1`), replica(`${cluster}-2`)) : undefined;
+    return { ...stoppedNode(role), ...(isUp && upNode(role, members)) };
+  },
+};
+
 export class ActingAgents {
   /** The ids of the commands that have run. */
   readonly commands = new Set<string>();
   readonly #hosts = new Map<string, Host>();
   readonly #bus: Bus;
+  readonly #product: PlayedProduct;
   #sequence = 0;
 
-  constructor(bus: Bus, clusters: readonly Cluster[], isUp: boolean) {
+  constructor(bus: Bus, clusters: readonly Cluster[], isUp: boolean, product: PlayedProduct = PLAYED_ATSCALE) {
     this.#bus = bus;
+    this.#product = product;
     for (const { name: cluster, nodes } of clusters)
       for (const node of nodes) this.#hosts.set(node.name, { cluster, node, isUp, token: 0 });
   }
@@ -76,23 +95,21 @@ export class ActingAgents {
 
   #beat({ cluster, node }: Host): void {
     const { heartbeat } = reportOf(cluster, node, ++this.#sequence);
+    const { product, digest } = this.#product.definition;
+    const digests = { [product]: digest };
     if (this.#bus.connected)
-      this.#bus.publish(agentSubject(node.host), agentHeartbeatCodec.encode({ ...heartbeat, pulseMs: 0 }));
+      this.#bus.publish(agentSubject(node.host), agentHeartbeatCodec.encode({ ...heartbeat, digests, pulseMs: 0 }));
   }
 
   /** `asked`: empty for the probes of a heartbeat. */
   #report({ cluster, node, isUp, token }: Host, asked: readonly string[]): void {
-    const {
-      name,
-      host,
-      roles: [role = ""],
-    } = node;
-    const members = role === "engine" ? listing(leader(`${cluster}-1`), replica(`${cluster}-2`)) : undefined;
-    const values = { ...stoppedNode(role), ...(isUp && upNode(role, members)) };
-    const probes = ["roll-call", ...probesOf(atscale, node)].filter((probe) =>
-      asked.length > 0 ? asked.includes(probe) : probe in values && atscale.probes[probe]?.beats !== false,
+    const { name, host } = node;
+    const { definition } = this.#product;
+    const values = this.#product.readValues(cluster, node, isUp);
+    const probes = ["roll-call", ...probesOf(definition, node)].filter((probe) =>
+      asked.length > 0 ? asked.includes(probe) : probe in values && definition.probes[probe]?.beats !== false,
     );
-    const about = { cluster, node: name, host, token, asker: "", tookMs: 5, atMs: 0, digest: atscale.digest };
+    const about = { cluster, node: name, host, token, asker: "", tookMs: 5, atMs: 0, digest: definition.digest };
     const life = { boot: `boot-of-${host}`, start: `start-of-${host}` };
     for (const probe of probes) {
       const value = values[probe] ?? new Unseen("the benchmark has no value for it");

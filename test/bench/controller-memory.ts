@@ -115,12 +115,14 @@ interface ControllerSetup {
   readonly addresses: Readonly<Record<string, string>>;
   readonly tls: TlsConfig;
   readonly http?: { readonly listen: string };
+  /** Folders of definitions, in place of the bundled ones. */
+  readonly products?: readonly string[];
 }
 
 /** It listens on api.sock in the scene's folder. `options`: for Node. */
 export async function startController(
   { directory: dir, signal }: NatsScene,
-  { nats, addresses, tls, http }: ControllerSetup,
+  { nats, addresses, tls, http, products }: ControllerSetup,
   options: readonly string[] = [],
 ): Promise<Daemon> {
   const settings = {
@@ -128,13 +130,14 @@ export async function startController(
     ...{ name: "bench", socket: join(dir, "api.sock"), listen: "localhost:0", state: join(dir, "state") },
     ...{ nats: { servers: [nats], tls: false }, clusters: join(dir, "clusters"), logLevel: "error" },
     http: http ?? false,
+    products,
     tls,
   };
   await writeFile(join(dir, "controller.yaml"), JSON.stringify(settings));
   const argv = [
     ...(await asInstalled()),
     ...options,
-    await bundleController(),
+    join(await bundleController(), "controller/main.js"),
     "--config",
     join(dir, "controller.yaml"),
   ];
@@ -143,14 +146,14 @@ export async function startController(
 
 let programs = process.env.MUSTER_PROGRAMS;
 
-/** What hosts run. Started from its sources, a controller also holds the memory for stripping types and checking the definitions. */
-async function bundleController(): Promise<string> {
+/** Returns the folder of what hosts run. Started from its sources, a controller also holds the memory for stripping types and checking the definitions. */
+export async function bundleController(): Promise<string> {
   if (programs === undefined) {
     await rm(PROGRAMS, { recursive: true, force: true });
     await execa(process.execPath, [BUNDLER, PROGRAMS, "controller"]);
     programs = PROGRAMS;
   }
-  return join(programs, "controller/main.js");
+  return programs;
 }
 
 export async function readMemoryMb(pid: number): Promise<number> {

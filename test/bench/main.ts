@@ -26,7 +26,7 @@ npm run bench -- outage    restart and roll of real databases under writes, by M
 npm run bench -- patch-night   how long nodes are down for real updates, with Muster and with Ansible
 npm run bench -- gates     from a condition becoming true to the next command
 npm run bench -- table     all figures of docs/internals/performance.md, written into it
-npm run bench -- PART      some of them: console, decisions, events, limits, memory, ok-to-stop, paths, scale, status, takeover
+npm run bench -- PART      some of them: console, decisions, events, growth, limits, memory, ok-to-stop, paths, scale, status, takeover
 
 -o json prints one document instead of tables (the first two).`;
 

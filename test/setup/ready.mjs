@@ -45,6 +45,7 @@ const benches = {
   console: "test/bench/console.ts",
   decisions: "test/bench/decisions.ts",
   gates: "test/bench/gates/main.ts",
+  growth: "test/bench/growth/main.ts",
   journal: "test/bench/journal.ts",
   limits: "test/bench/limits/main.ts",
   memory: "test/bench/controller-memory.ts",
@@ -174,7 +175,7 @@ function needsNats() {
 
 /** The tests, and what is measured or drawn, in the web console. */
 function needsBrowser() {
-  return target === "pictures" || entries.bench === benches.console || testsConsole();
+  return target === "pictures" || [benches.console, benches.growth].includes(entries.bench) || testsConsole();
 }
 
 function needsConsole() {
