@@ -39,6 +39,7 @@ reset() { # URL
   rm -rf /etc/apt/apt.conf.d/* /etc/apt/sources.list.d/* /var/lib/apt/lists/* /run/reboot-required
   echo "deb [trusted=yes] $1 ./" >/etc/apt/sources.list
   apt-get clean
+  rm -rf /var/cache/apt/muster
   mkdir -p /root/old-packages
   cd /root/old-packages
   for name in "${PACKAGES[@]}"; do [ -e "${name}_1_all.deb" ] || build "$name" 1 0 ''; done
