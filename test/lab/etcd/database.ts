@@ -4,6 +4,7 @@
 import { fileURLToPath } from "node:url";
 import { installCertificates, TLS } from "../certificates.ts";
 import type { Hosts } from "../hosts.ts";
+import { DNF_PACKAGES } from "../mirror/managers.ts";
 import { CLIENT, type Database } from "../three-nodes/database.ts";
 import { untilItWrites } from "../three-nodes/judge.ts";
 import { until } from "../until.ts";
@@ -27,7 +28,7 @@ export function etcd({ tls, layout, server }: Variant): Database {
     cluster: CLUSTER,
     says: "etcd, and a client that writes all the time",
     nodes: NODES,
-    packages: ["etcd-server", "etcd-client"],
+    packages: ["etcd-server", "etcd-client", ...DNF_PACKAGES],
     servers: ["3.4.16"],
     conda: server ? [`etcd=${server}`] : [],
     unit: "etcd",

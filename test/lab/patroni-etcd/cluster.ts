@@ -4,6 +4,7 @@
 import type { LabCluster } from "../clusters.ts";
 import type { Hosts } from "../hosts.ts";
 import { installMuster } from "../install-muster.ts";
+import { DNF_PACKAGES } from "../mirror/managers.ts";
 import { LONG, patroni } from "../patroni/database.ts";
 import { MEMBERS, SCOPE } from "../patroni/hosts.ts";
 import { clusterOf } from "../three-nodes/cluster.ts";
@@ -13,11 +14,10 @@ import type { Variant } from "../variant.ts";
 export const STORE = "pg-store";
 const NAME = "patroni-etcd";
 const FOR_ANSIBLE = ["ansible-core", "openssh-client", "openssh-server"];
-const FOR_DNF = ["dnf", "dnf-plugins-core", "createrepo-c", "rpm"];
 
 export function patroniWithEtcd(variant: Variant): LabCluster {
   const base = clusterOf(patroni, variant);
-  const packages = [...base.image.packages, "etcd-client", ...FOR_ANSIBLE, ...FOR_DNF];
+  const packages = [...base.image.packages, "etcd-client", ...FOR_ANSIBLE, ...DNF_PACKAGES];
   return {
     ...base,
     says: "Patroni and its etcd as two clusters on the same hosts, for patching",

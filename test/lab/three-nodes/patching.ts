@@ -20,7 +20,7 @@ const PATCHING = {
   rebootNeeded: ["/usr/lib/muster/patch-apt", "reboot-needed"],
   reboot: ["/usr/bin/systemctl", "reboot"],
 };
-/** apt adds a line whenever it runs, with the states of the database's units. */
+/** apt adds a line whenever it installs, with the states of the database's units. */
 const APT_RUNS = "/var/log/lab-apt-runs";
 /** systemd's ids of its messages. */
 export const STOPPING = "MESSAGE_ID=de5b426a63be47a7b6ac3eaac82e2f6f";
@@ -62,7 +62,7 @@ export class PatchNight {
   }
 
   async prepareHost(host: string): Promise<void> {
-    const hook = `APT::Update::Pre-Invoke { "echo $(systemctl is-active ${this.units.join(" ")}) >>${APT_RUNS}"; };\n`;
+    const hook = `DPkg::Pre-Invoke { "echo $(systemctl is-active ${this.units.join(" ")}) >>${APT_RUNS}"; };\n`;
     await this.hosts.write(host, "/etc/apt/apt.conf.d/lab", hook);
     await this.hosts.write(host, APT_RUNS, "");
     await this.configure(host);
@@ -165,7 +165,7 @@ export class PatchNight {
     ).toEqual([]);
     for (const host of database.nodes)
       for (const states of await this.#readAptRuns(host))
-        expect(states, `units of ${host} when apt began`).toMatch(/^((inactive|failed) ?)+$/);
+        expect(states, `units of ${host} when apt began to install`).toMatch(/^((inactive|failed) ?)+$/);
     const times = this.#parseTimes(await hosts.run(CLIENT, ["cat", ACKNOWLEDGED]));
     const gap = Math.max(...times.map((time, index) => time - (times[index - 1] ?? time)));
     console.log(`${times.length} writes in this test, none lost, at most ${gap.toFixed(1)} s apart`);

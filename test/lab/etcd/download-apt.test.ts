@@ -1,0 +1,4 @@
+import { APT } from "../mirror/managers.ts";
+import { testDownloads } from "./downloads.ts";
+
+testDownloads(APT);

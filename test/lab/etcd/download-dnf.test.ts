@@ -1,0 +1,4 @@
+import { DNF } from "../mirror/managers.ts";
+import { testDownloads } from "./downloads.ts";
+
+testDownloads(DNF);
