@@ -37,7 +37,8 @@ async function expectExit(code: number, line: string): Promise<string> {
   return `${stdout}\n${stderr}`;
 }
 
-const findOrder = (screen: string) => /order\.\d+/.exec(screen)?.[0];
+/** A plan may first name an unfinished job. */
+const findOrder = (screen: string) => screen.match(/order\.\d+/g)?.at(-1);
 
 /** Returns the times at which any host began to stop etcd, in seconds. All hosts share one clock. */
 async function listStopTimes(sinceMs: number): Promise<number[]> {
