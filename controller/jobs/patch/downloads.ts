@@ -25,7 +25,7 @@ const isUntouched = ({ steps }: Job): boolean => steps.every(({ asks, work }) =>
 export function endAfterFailedDownload(job: Job): JobEffect[] {
   const failed = job.status.is === "running" ? listInState(job, "broken").find(isDownload) : undefined;
   if (failed?.work?.status.is !== "ended" || !isUntouched(job)) return [];
-  const verdict = `No node was stopped and no host was patched, because the download on ${failed.host} failed: ${failed.work.status.verdict}`;
+  const verdict = `No node was stopped and no host was patched, because the download on ${failed.host} failed: ${failed.work.status.verdict.replace(/\.$/, "")}`;
   return [append(endJob(job, "failed", verdict))];
 }
 
