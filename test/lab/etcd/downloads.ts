@@ -111,7 +111,7 @@ export function testDownloads(manager: Manager): void {
     await expectUntouched();
     await hosts.run("etcd-3", ["umount", "--lazy", stage]);
     await mirror.lose(NEW);
-    expect(await expectExit(FAILED, PATCH)).toContain("lab-system_1.1-1");
+    expect(await expectExit(FAILED, PATCH)).toMatch(/lab-system.1\.1-1/);
     await expectUntouched();
   });
 
