@@ -233,6 +233,8 @@ function nameStepGroups(batches: readonly Batch[]): (step: JobStep) => string {
   const clusters = new Map(batches.flatMap((batch) => batch.steps.map((index) => [index, batch.clusters] as const)));
   return (step) => {
     if (isRun(step)) return `step ${step.verb} ${step.cluster}`;
-    return `step ${step.verb} ${(step.kind === "power" ? step.clusters : clusters.get(step.index))?.join()}`;
+    if (step.kind === "power") return `step ${step.verb} ${step.clusters.join()}`;
+    // The durations of an earlier command say nothing about an edited one.
+    return `step ${step.verb} ${clusters.get(step.index)?.join()} ${JSON.stringify(step.argv ?? [])}`;
   };
 }
