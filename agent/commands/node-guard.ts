@@ -10,7 +10,7 @@ export interface NodeName {
 }
 
 /** Stands for the node in a patch or a reboot. Nothing but a stop starts while one of those runs. */
-export const WHOLE_HOST: NodeName = { cluster: "", node: "" };
+const WHOLE_HOST: NodeName = { cluster: "", node: "" };
 
 /** Stands for the node in a download, which keeps no other command from starting. */
 const BESIDE_NODES: NodeName = { cluster: "", node: "download" };

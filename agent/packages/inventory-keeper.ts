@@ -8,7 +8,7 @@ import type { InventoryInput } from "../../shared/wire/generated/muster/state/v1
 import { REASON_CHARACTERS, type SystemReading, type UpdatesReading } from "./inventory-types.ts";
 
 /** How often the package database is checked for a change, which takes a few system calls. */
-export const TICK_MS = 10_000;
+const TICK_MS = 10_000;
 /** As parts of the interval: 5 minutes of 6 hours, over which hosts that start or change together spread their downloads. */
 const SPREAD = 1 / 72;
 /** As parts of the interval: a failed reading is repeated after 30 minutes of 6 hours. */

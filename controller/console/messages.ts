@@ -12,7 +12,6 @@ export type { FollowUp } from "../../shared/wire/generated/muster/controller/v1/
 export type { Gate } from "../../shared/wire/generated/muster/controller/v1/Gate.ts";
 export type { HostFacts } from "../../shared/wire/generated/muster/controller/v1/HostFacts.ts";
 export type { HostInfo } from "../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
-export type { HostInventory } from "../../shared/wire/generated/muster/controller/v1/HostInventory.ts";
 export type { ListApprovalsResponse as Approvals } from "../../shared/wire/generated/muster/controller/v1/ListApprovalsResponse.ts";
 export type { ListHostsResponse as Hosts } from "../../shared/wire/generated/muster/controller/v1/ListHostsResponse.ts";
 export type { ListProductsResponse as Products } from "../../shared/wire/generated/muster/controller/v1/ListProductsResponse.ts";

@@ -5,7 +5,7 @@ import type { HostInventory } from "../../../shared/wire/generated/muster/contro
 import type { AgentPresence } from "../../cluster/observations/agent-presence.ts";
 
 export const ANSWERS = ["yes", "no", "unknown"] as const;
-export const QUESTIONS = ["hasUpdates", "needsReboot"] as const;
+const QUESTIONS = ["hasUpdates", "needsReboot"] as const;
 type Question = (typeof QUESTIONS)[number];
 
 const REBOOT_ANSWERS: Readonly<Record<string, string>> = { NEEDED: "yes", NOT_NEEDED: "no" };

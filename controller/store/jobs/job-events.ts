@@ -279,7 +279,7 @@ export interface IssuedCommand {
 }
 
 /** The package `name` holds the server of this node. */
-export interface ServerPackage {
+interface ServerPackage {
   readonly name: string;
   readonly cluster: string;
   readonly node: string;

@@ -8,7 +8,7 @@ export interface Measured {
 
 export const MAX_RATIO = 15;
 /** A smaller cost counts as this one, since a heartbeat or a garbage collection takes as long. */
-export const NOISE_MS = 2;
+const NOISE_MS = 2;
 
 /** Infinite if either size has no cost. */
 export function findRatio({ costs: [usual, large] }: Measured): number {

@@ -16,7 +16,7 @@ const CHUNK_BYTES = 256 * 1024;
 /** A line makes up for this much delay, so that late timers on a busy machine do not lower its rate. */
 const BURST_MS = 100;
 
-export interface Transfer {
+interface Transfer {
   readonly atMs: number;
   readonly bytes: number;
 }

@@ -11,7 +11,7 @@ import { restore } from "../../lab/three-nodes/shared-cluster.ts";
 import { DEFAULT_VARIANT } from "../../lab/variant.ts";
 
 /** Hosts that are down together. Each inner list of `starts` starts at once. */
-export interface Batch {
+interface Batch {
   readonly stops: readonly string[];
   readonly starts: readonly (readonly string[])[];
 }

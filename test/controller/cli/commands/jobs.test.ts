@@ -213,6 +213,6 @@ it("an order is explained, resumed and skipped in by its name", async () => {
   expect((await muster(["skip", "order.7", "bi", "--reason", "gone", ...at])).exit).toBe(0);
   expect(fleet.asked.at(-1)).toEqual([
     "AskOrder",
-    { order: "order.7", who: expect.stringMatching(/^ann@/), reason: "gone", what: "skip", cluster: "bi" },
+    { order: "order.7", who: expect.stringMatching(/^ann@/), reason: "gone", what: "skip", cluster: "bi", accept: [] },
   ]);
 });
