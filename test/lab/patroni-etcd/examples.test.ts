@@ -141,5 +141,7 @@ test("patch-dnf tries again only while another transaction holds the lock", limi
   expect((await expectExit(1, "patch-dnf upgrade")).match(/Transaction failed: \w+/g)).toEqual([
     "Transaction failed: Failed",
     "Transaction failed: Rpm",
+    // The script repeats the error as its last line.
+    "Transaction failed: Rpm",
   ]);
 });
