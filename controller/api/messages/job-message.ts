@@ -153,6 +153,8 @@ function describeCommand(job: Job, step: JobStep, wallMs: number): StepView {
   const { action, argv, withinMs, last, note } = command;
   if (last && !(job.status.is === "ended" && job.status.how === "aborted"))
     return { state: "done", sentence: GOES_LAST, elapsedMs: NO_AGE };
+  if (job.status.is === "ended" && action === "download")
+    return { state: "aborted", sentence: "The download may go on; it installs nothing.", elapsedMs: NO_AGE };
   if (job.status.is === "ended")
     return { state: "aborted", sentence: "Its result is unknown; it was not killed.", elapsedMs: NO_AGE };
   const awaited = AWAITED[action] ?? `${argv.join(" ")} to end`;

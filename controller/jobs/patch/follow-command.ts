@@ -62,7 +62,7 @@ export async function followHostCommand(
 const readExit = ({ ended }: Outcome): number | null => (ended.outcome === "exited" ? ended.code : null);
 
 function describeFailure(outcome: Outcome): Result {
-  const lastLine = outcome.tail.findLast((line) => line.trim() !== "")?.slice(0, 200);
+  const lastLine = outcome.tail.findLast((line) => line.trim() !== "")?.slice(0, 400);
   return { how: "failed", verdict: `${outcomeOf(outcome)}${lastLine ? `: ${lastLine}` : ""}` };
 }
 

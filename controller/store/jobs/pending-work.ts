@@ -15,13 +15,16 @@ export type PendingWork = Partial<Record<"updates" | "reboot", Pending>>;
 /** Returns the pending work by host. A host that no command has touched is left out. */
 export function findPendingWork(jobs: readonly Job[]): ReadonlyMap<string, PendingWork> {
   const commands = jobs
-    .flatMap(({ id, steps }) => steps.flatMap((step) => findCommand(step) ?? []).map((command) => ({ id, command })))
+    .flatMap((job) => job.steps.flatMap((step) => findCommand(step) ?? []).map((command) => ({ job, command })))
     .sort((a, b) => a.command.startedAtMs - b.command.startedAtMs);
   const byHost = new Map<string, PendingWork>();
-  for (const { id: jobId, command } of commands) {
+  for (const { job, command } of commands) {
     const atMs = command.status.is === "ended" ? command.status.atMs : command.startedAtMs;
-    for (const [what, answer] of Object.entries(readAnswers(command)))
-      byHost.set(command.host, { ...byHost.get(command.host), [what]: { answer, atMs, order: jobId } });
+    const answers = readAnswers(command);
+    // The packages that the job has left out may still be pending.
+    if (job.withoutPackages && answers.updates === "no") answers.updates = "unknown";
+    for (const [what, answer] of Object.entries(answers))
+      byHost.set(command.host, { ...byHost.get(command.host), [what]: { answer, atMs, order: job.id } });
   }
   return byHost;
 }

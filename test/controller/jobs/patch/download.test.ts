@@ -1,5 +1,6 @@
 /** Patches of hosts that download ahead, judged by what the simulated hosts fetched, ran and installed. */
 import { expect, test } from "vitest";
+import { findPendingWork } from "../../../../controller/store/jobs/pending-work.ts";
 import { openSharedHosts } from "../../../scenarios/safeguards/shared-site.ts";
 import { SERVER_PACKAGE } from "../../../simulation/hosts/packages.ts";
 
@@ -54,7 +55,7 @@ test.each([
   ["", ["curl"]],
   [" --override version-changed", ["curl", SERVER_PACKAGE]],
 ])("a new series pauses before any stop; resume%s", async (flags, installed) => {
-  const { exits, packages, listStops, listInstalled } = await open();
+  const { exits, office, packages, listStops, listInstalled } = await open();
   packages.updates = [CURL, NEW_SERIES];
   const pause = (await exits(5, "patch keys --yes")).replaceAll(/\s+/g, " ");
   expect(pause).toContain("db-server, the server of keys, would go from 3.5.16-4 to 3.6.0-1");
@@ -64,6 +65,7 @@ test.each([
   await exits(0, `resume order.1${flags}`);
   await exits(0, "watch order.1");
   expect(listInstalled()).toEqual([installed, installed, installed]);
+  expect(findPendingWork(office().jobs.all()).get("a")?.updates?.answer).toBe(flags ? "no" : "unknown");
 });
 
 test.each([
