@@ -95,7 +95,7 @@ test("a manual start lifts the holds of only those nodes whose commands it shows
 test("a new controller and a power cut between two reboots start no node early", async () => {
   const site = await openSite({ product: "singlestore" });
   const [controller] = site.stage.controllers;
-  await site.begin(PATCH);
+  await site.begin(`${PATCH} --parallel 1`);
   await site.until(() => listReboots(site).length === 2);
   controller?.stop();
   for (const host of site.stage.hosts.values()) host.losePower();

@@ -33,17 +33,24 @@ async function expectFinished(site: OutageSite): Promise<void> {
   expect(site.listRunning()).toEqual(site.nodes);
 }
 
-test("without the flag hosts and tasks go one by one, and the plan says what it would save", async () => {
+test("with --parallel 1 hosts and tasks go one by one, and the plan of a restart says what the flag would save", async () => {
   const site = await openSite({ product: "atscale" });
-  const line = `${PATCH} --while-down change`;
-  expect(await site.exits(0, `plan ${line}`)).toContain(
-    "With --parallel 4 the outage would wait for the patch once instead of 4 times.",
-  );
-  await site.carryOut(line);
+  await site.carryOut(`${PATCH} --while-down change --parallel 1`);
   expect([site.spans.length, countAtOnce(site.spans)]).toEqual([12, 1]);
   await expectFinished(site);
-  for (const again of [PATCH, "restart db --while-down change"])
-    expect(await site.exits(0, `plan ${again}`)).toMatch(/once instead of 4 times, and be about 3 min[^,.]* shorter/);
+  expect(await site.exits(0, "plan restart db --while-down change")).toMatch(
+    /once instead of 4 times, and be about 3 min[^,.]* shorter/,
+  );
+});
+
+test.for([
+  ["", 3],
+  [" --no-canary", 4],
+] as const)("the hosts of an outage that are patched together by default%s", async ([flags, together]) => {
+  const site = await openSite({ product: "atscale" });
+  await site.carryOut(`${PATCH}${flags}`);
+  expect(["patch", "reboot"].map((action) => countAtOnce(listSpans(site, action)))).toEqual([together, together]);
+  await expectFinished(site);
 });
 
 test("three patches of 20 s keep etcd down for under 30 s", async () => {
