@@ -9,7 +9,7 @@ import type { HoldsChoice } from "../cluster/plan/unfinished/holds.ts";
 import type { ClosedChange } from "../cluster/plan/unfinished/unfinished.ts";
 import type { Needs } from "../cluster/related/needs.ts";
 import type { StopVerdict } from "../cluster/related/ok-to-stop.ts";
-import type { Outline, RunSearch, RunSummary } from "../cluster/run/earlier/summarize-run.ts";
+import type { ListEntry, RunSearch, RunSummary } from "../cluster/run/earlier/summarize-run.ts";
 import type { OperatorRequest } from "../cluster/run/operator-request.ts";
 import type { HoldFault } from "../health/hold-problems.ts";
 import type { JobApi } from "../jobs/engine/job-api.ts";
@@ -108,8 +108,8 @@ export interface OrchestratorApi extends FleetReader, BackupSource {
   runs(cluster: string | null): readonly RunSummary[];
   /** The newest runs, at most so many, newest first: older ones than `runs` knows are read from the journal. */
   listRuns(cluster: string | null, max: number, search?: RunSearch): Promise<readonly RunSummary[]>;
-  /** The outline of an ended job, if it can be had without reading the job. */
-  readJobOutline(number: number): Promise<Outline | null>;
+  /** The list entry of an ended job, if it can be had without reading the job. */
+  readJobListEntry(number: number): Promise<ListEntry | null>;
   /** All runs of a cluster that have ever ended, counted. */
   results(cluster: string): RunResults;
   /** The clusters that somebody was notified about, removed ones too. */

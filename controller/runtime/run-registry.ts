@@ -19,8 +19,8 @@ import { listAttempts } from "../cluster/plan/unfinished/changes.ts";
 import { addLostTask, doubtUnfinishedJobs, type LostTask } from "../cluster/plan/unfinished/update-changes.ts";
 import {
   compareNewestFirst,
-  type Outline,
-  outlineOf,
+  type ListEntry,
+  listEntryOf,
   type RunSearch,
   type RunSummary,
   summarizeRun,
@@ -34,7 +34,7 @@ import type { ClusterRegistry, KnownCluster } from "../store/cluster-registry.ts
 import type { EventStore } from "../store/event-store.ts";
 import { findRunSummary, type StoredState } from "../store/projection.ts";
 import type { ExecutorRegistry } from "./execution/executor-registry.ts";
-import { Outlines } from "./outlines.ts";
+import { ListEntries } from "./list-entries.ts";
 import type { RunRecord } from "./run-requests.ts";
 
 export interface RunRegistryDependencies {
@@ -49,30 +49,30 @@ export interface RunRegistryDependencies {
   readonly leader: () => string | null;
 }
 
-/** A run that a list has come to. It has a summary unless only its outline was read. */
+/** A run that a list has come to. It has a summary unless only its list entry was read. */
 interface FoundRun {
-  readonly outline: Outline;
+  readonly entry: ListEntry;
   readonly summary?: RunSummary;
 }
 
 /** Finds where a run belongs among runs that are sorted newest first. */
-function findPlace(sorted: readonly FoundRun[], { outline }: FoundRun): number {
+function findPlace(sorted: readonly FoundRun[], { entry }: FoundRun): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
-    if (compareNewestFirst((sorted[middle] as FoundRun).outline, outline) < 0) low = middle + 1;
+    if (compareNewestFirst((sorted[middle] as FoundRun).entry, entry) < 0) low = middle + 1;
     else high = middle;
   }
   return low;
 }
 
 export class RunRegistry {
-  readonly outlines: Outlines;
+  readonly listEntries: ListEntries;
   readonly #dependencies: RunRegistryDependencies;
 
   constructor(dependencies: RunRegistryDependencies) {
     this.#dependencies = dependencies;
-    this.outlines = new Outlines(dependencies.journal);
+    this.listEntries = new ListEntries(dependencies.journal);
   }
 
   /** Lists the open runs and the last that have ended, newest first. A `cluster` of null means all clusters. */
@@ -94,14 +94,14 @@ export class RunRegistry {
     const listed: RunSummary[] = [];
     const firsts = await Promise.all(clusters.map((name) => this.#before(name, this.#newest(name) + 1)));
     // The newest run of each cluster that was not looked at yet. The newest of all comes first.
-    const next = firsts.filter((one) => one !== null).sort((a, b) => compareNewestFirst(a.outline, b.outline));
+    const next = firsts.filter((one) => one !== null).sort((a, b) => compareNewestFirst(a.entry, b.entry));
     for (let found = next.shift(); found; found = next.shift()) {
-      const { outline } = found;
-      if (search && outline.startedAtMs < search.sinceMs) break;
-      const run = (search?.matches(outline) ?? true) && (found.summary ?? (await this.#readSummary(outline.id)));
+      const { entry } = found;
+      if (search && entry.startedAtMs < search.sinceMs) break;
+      const run = (search?.matches(entry) ?? true) && (found.summary ?? (await this.#readSummary(entry.id)));
       if (run) listed.push(run);
       if (listed.length === max) break;
-      const { series, number } = numberOf(outline.id);
+      const { series, number } = numberOf(entry.id);
       const older = await this.#before(series, number ?? 0);
       if (older) next.splice(findPlace(next, older), 0, older);
     }
@@ -190,10 +190,10 @@ export class RunRegistry {
     for (let n = this.#dependencies.store.state.follows.get(`${cluster}.${number}`) ?? number - 1; n > 0; n -= 1) {
       const id = `${cluster}.${n}`;
       const known = findRunSummary(this.#dependencies.store.state, id);
-      const outline = known ? null : await this.outlines.read(cluster, n);
-      if (outline) return { outline };
+      const entry = known ? null : await this.listEntries.read(cluster, n);
+      if (entry) return { entry };
       const summary = known ?? (await this.#readSummary(id));
-      if (summary) return { outline: outlineOf(summary), summary };
+      if (summary) return { entry: listEntryOf(summary), summary };
     }
     return null;
   }

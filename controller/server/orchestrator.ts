@@ -268,7 +268,8 @@ export class Orchestrator implements OrchestratorApi {
   openRuns: OrchestratorApi["openRuns"] = (cluster) => this.#parts.runs.open(cluster);
   runs: OrchestratorApi["runs"] = (cluster) => this.#parts.runs.all(cluster);
   listRuns: OrchestratorApi["listRuns"] = (...request) => this.#parts.runs.list(...request);
-  readJobOutline: OrchestratorApi["readJobOutline"] = (number) => this.#parts.runs.outlines.read(JOB_LOG, number);
+  readJobListEntry: OrchestratorApi["readJobListEntry"] = (number) =>
+    this.#parts.runs.listEntries.read(JOB_LOG, number);
   results: OrchestratorApi["results"] = (cluster) => this.#parts.store.state.results.get(cluster) ?? NO_RESULTS;
   listNotifiedClusters = (): readonly string[] => [...this.#parts.store.state.notified.keys()];
   notified: OrchestratorApi["notified"] = (cluster) => this.#parts.store.state.notified.get(cluster) ?? [];

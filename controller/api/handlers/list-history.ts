@@ -5,8 +5,8 @@ import { MusterError } from "../../../shared/errors.ts";
 import type { ListRunsRequest } from "../../../shared/wire/generated/muster/controller/v1/ListRunsRequest.ts";
 import type { ListRunsResponseInput } from "../../../shared/wire/generated/muster/controller/v1/ListRunsResponse.ts";
 import type { RunInfoInput } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
-import { compareNewestFirst, type Outline, outlineOf } from "../../cluster/run/earlier/summarize-run.ts";
-import { MAX_OUTLINES } from "../../runtime/outlines.ts";
+import { compareNewestFirst, type ListEntry, listEntryOf } from "../../cluster/run/earlier/summarize-run.ts";
+import { MAX_LIST_ENTRIES } from "../../runtime/list-entries.ts";
 import type { Job } from "../../store/jobs/job.ts";
 import { readJobNumber } from "../../store/jobs/past-jobs.ts";
 import { type ApiContext, requireChoices, selectClusters } from "../context.ts";
@@ -47,7 +47,7 @@ export async function listHistory(
   const rows = runs.map(
     (run): RunInfoInput => ({ ...runInfo(run, sentences.get(run.id) ?? ""), ...describeRunPower(orchestrator, run) }),
   );
-  for await (const job of request.orders ? outlineJobs(orchestrator, clock.wall()) : []) {
+  for await (const job of request.orders ? listJobEntries(orchestrator, clock.wall()) : []) {
     if (job.startedAtMs < (runs[limit]?.startedAtMs ?? sinceMs) || rows.length - runs.length > limit) break;
     if (matches(job) && job.clusters?.some(hasCluster))
       rows.push(jobInfo(orchestrator, await orchestrator.jobs.read(job.id), clock.wall()));
@@ -60,17 +60,17 @@ export async function listHistory(
 function createRowFilter(
   { states, startedBy, ticket, until, cursor }: ListRunsRequest,
   wallMs: number,
-): (row: Outline) => boolean {
+): (row: ListEntry) => boolean {
   requireChoices("state", states, STATES);
   const untilMs = parseTime("until", until, wallMs) ?? Number.POSITIVE_INFINITY;
   const last = decodeCursor(cursor, CURSOR);
   let searched = 0;
   return (row) => {
     const { who, state } = row;
-    if (++searched > MAX_OUTLINES)
+    if (++searched > MAX_LIST_ENTRIES)
       throw new MusterError(
         "bad-input",
-        `this search would read over ${MAX_OUTLINES} runs; name a cluster, or give since`,
+        `this search would read over ${MAX_LIST_ENTRIES} runs; name a cluster, or give since`,
       );
     // Such as "root for ann@db-admin".
     const names = [who, ...who.split(" for ").flatMap((name) => [name, name.split("@")[0]])];
@@ -85,22 +85,22 @@ function createRowFilter(
 }
 
 /** Newest first. A restore skips numbers, and the jobs before such a gap are found only while the controller lists them. */
-async function* outlineJobs(orchestrator: OrchestratorApi, wallMs: number): AsyncGenerator<Outline> {
+async function* listJobEntries(orchestrator: OrchestratorApi, wallMs: number): AsyncGenerator<ListEntry> {
   const { jobs } = orchestrator;
   const newest = new Map((await jobs.list(null)).map((job) => [readJobNumber(job.id), job]));
   const listed = [...newest.keys()];
-  const outlineJob = (job: Job): Outline => ({
-    ...outlineOf(job),
+  const jobEntryOf = (job: Job): ListEntry => ({
+    ...listEntryOf(job),
     clusters: job.clusters,
     // An open job also counts as paused if one of its runs is.
     ...(job.status.is !== "ended" && { state: jobInfo(orchestrator, job, wallMs).state ?? "" }),
   });
   for (let number = listed[0] ?? 0; number > 0; ) {
     const known = newest.get(number);
-    const outline = known ? outlineJob(known) : await orchestrator.readJobOutline(number);
+    const entry = known ? jobEntryOf(known) : await orchestrator.readJobListEntry(number);
     const job =
-      outline ??
-      (await jobs.read(`order.${number}`).then(outlineJob, (error: unknown) => {
+      entry ??
+      (await jobs.read(`order.${number}`).then(jobEntryOf, (error: unknown) => {
         if (error instanceof MusterError && error.code === "not-found") return null;
         throw error;
       }));

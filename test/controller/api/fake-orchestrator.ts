@@ -16,7 +16,7 @@ import {
   type Plan,
   type PlanOptions,
 } from "../../../controller/cluster/plan/plan-types.ts";
-import { outlineOf, type RunSearch, summarizeRun } from "../../../controller/cluster/run/earlier/summarize-run.ts";
+import { listEntryOf, type RunSearch, summarizeRun } from "../../../controller/cluster/run/earlier/summarize-run.ts";
 import { evolve, fold } from "../../../controller/cluster/run/model/evolve-run.ts";
 import type { Run } from "../../../controller/cluster/run/model/run.ts";
 import type { RunEvent, RunEventBody } from "../../../controller/cluster/run/model/run-events.ts";
@@ -309,9 +309,9 @@ export class FakeOffice implements OrchestratorApi {
     this.records.map(({ run }) => summarizeRun(run)).filter((run) => cluster === null || run.cluster === cluster);
   listRuns = async (cluster: string | null, most: number, search?: RunSearch) =>
     this.runs(cluster)
-      .filter((run) => search?.matches(outlineOf(run)) ?? true)
+      .filter((run) => search?.matches(listEntryOf(run)) ?? true)
       .slice(0, most);
-  readJobOutline = async () => null;
+  readJobListEntry = async () => null;
   endedRuns: RunResults = {};
   results = () => this.endedRuns;
   readonly #mutes = new Map<string, readonly Mute[]>();

@@ -1,7 +1,7 @@
 /** Runs that have ended leave the controller's memory, and are read from the journal when somebody asks. */
 import { readdir, readlink } from "node:fs/promises";
 import { expect, test, vi } from "vitest";
-import type { Outline } from "../../../controller/cluster/run/earlier/summarize-run.ts";
+import type { ListEntry } from "../../../controller/cluster/run/earlier/summarize-run.ts";
 import { RunRegistry } from "../../../controller/runtime/run-registry.ts";
 import { ClusterRegistry } from "../../../controller/store/cluster-registry.ts";
 import { EventStore } from "../../../controller/store/event-store.ts";
@@ -34,7 +34,7 @@ async function listOpenLogs() {
   return (await Promise.all(open)).filter((file) => file.endsWith(".jsonl"));
 }
 
-test("only the outlines of the newest runs stay, and a list of all reads the others from the journal", async () => {
+test("only the list entries of the newest runs stay, and a list of all reads the others from the journal", async () => {
   const { store, runs } = await afterManyRuns();
   expect(store.state.runs.size).toBe(0);
   expect(store.state.ended.size).toBe(RUNS_REMEMBERED);
@@ -53,11 +53,11 @@ test("a search reads two events of each old run, and none again, and finds the s
   };
   const { runs, journal } = await afterManyRuns(countRequest);
   const read = vi.spyOn(journal, "readForDisplay");
-  const seen: Outline[] = [];
+  const seen: ListEntry[] = [];
   const search = {
     hasCluster: () => true,
     sinceMs: 0,
-    matches: (run: Outline) => seen.push(run) > 0 && run.id === "bi.2",
+    matches: (run: ListEntry) => seen.push(run) > 0 && run.id === "bi.2",
   };
   isAway = true;
   const found = await runs.list(null, 5, search);

@@ -127,20 +127,20 @@ export function summarizeRun(run: Run): RunSummary {
 }
 
 /** What a search looks at in a run or job. */
-export interface Outline extends Pick<RunSummary, "id" | "startedAtMs" | "who" | "ticket"> {
+export interface ListEntry extends Pick<RunSummary, "id" | "startedAtMs" | "who" | "ticket"> {
   /** How it has ended, or else its status. */
   readonly state: string;
   /** Only a job has them. */
   readonly clusters?: readonly string[];
 }
 
-export const outlineOf = ({
+export const listEntryOf = ({
   id,
   startedAtMs,
   who,
   ticket,
   status,
-}: Omit<Outline, "state"> & { readonly status: { readonly is: string; readonly how?: string } }): Outline => ({
+}: Omit<ListEntry, "state"> & { readonly status: { readonly is: string; readonly how?: string } }): ListEntry => ({
   ...{ id, startedAtMs, who, ticket },
   state: status.is === "ended" ? (status.how ?? "") : status.is,
 });
@@ -150,7 +150,7 @@ export interface RunSearch {
   readonly hasCluster: (cluster: string) => boolean;
   /** The search ends at the first run that began earlier. */
   readonly sinceMs: number;
-  readonly matches: (run: Outline) => boolean;
+  readonly matches: (run: ListEntry) => boolean;
 }
 
 type Begun = Pick<RunSummary, "id" | "startedAtMs">;

@@ -46,8 +46,8 @@ test("a forgotten order is read whole, and what followed from it is still known,
   expect(jobs.find("order.2")).toBeUndefined();
   expect(await jobs.read("order.2")).toEqual(second);
   const { startedAtMs, who, ticket, clusters } = await jobs.read("order.2");
-  const outline = { id: "order.2", state: "done", startedAtMs, who, ticket, clusters };
-  expect(await next.runs.outlines.read("order", 2)).toEqual(outline);
+  const entry = { id: "order.2", state: "done", startedAtMs, who, ticket, clusters };
+  expect(await next.runs.listEntries.read("order", 2)).toEqual(entry);
   expect((await jobs.list("old")).map(({ id }) => id)).toEqual(["order.3", "order.2", "order.1"]);
   expect(jobs.findIdByKey("key-1")).toBe("order.1");
   expect(jobs.nextId()).toEqual({ id: `order.${last + 1}` });

@@ -1,11 +1,11 @@
 /** Reads what a search needs of an ended run or job, from the first and the last event of its log instead of all of them. */
 import { z } from "zod";
-import type { Outline } from "../cluster/run/earlier/summarize-run.ts";
+import type { ListEntry } from "../cluster/run/earlier/summarize-run.ts";
 import type { Journal } from "../journal/journal-api.ts";
 import { isUnavailable } from "../journal/retry-while-unavailable.ts";
 
 /** One search looks at no more than this many. They take some MB. */
-export const MAX_OUTLINES = 20_000;
+export const MAX_LIST_ENTRIES = 20_000;
 /** A search goes back through the numbers, so this many are requested together. */
 const READ_AHEAD = 32;
 
@@ -17,28 +17,26 @@ const firstEvent = z.discriminatedUnion("type", [
 ]);
 const lastEvent = z.object({ type: z.enum(["run-ended", "order-ended"]), how: z.enum(["done", "failed", "aborted"]) });
 
-export class Outlines {
+export class ListEntries {
   readonly #journal: Pick<Journal, "peek" | "peekLast">;
   /** By id, in the order of reading. What has ended never changes. */
-  readonly #kept = new Map<string, Outline>();
+  readonly #kept = new Map<string, ListEntry>();
 
   constructor(journal: Pick<Journal, "peek" | "peekLast">) {
     this.#journal = journal;
   }
 
   /** Null if these two events do not tell, or NATS is unavailable. The caller must then read the whole log. */
-  async read(series: string, number: number): Promise<Outline | null> {
+  async read(series: string, number: number): Promise<ListEntry | null> {
     const id = `${series}.${number}`;
     const kept = this.#kept.get(id);
     if (kept) return kept;
     const ids = Array.from({ length: Math.min(number, READ_AHEAD) }, (_, i) => `${series}.${number - i}`);
-    const [outline = null] = await Promise.all(
-      ids.filter((one) => !this.#kept.has(one)).map((one) => this.#fetch(one)),
-    );
-    return outline;
+    const [entry = null] = await Promise.all(ids.filter((one) => !this.#kept.has(one)).map((one) => this.#fetch(one)));
+    return entry;
   }
 
-  async #fetch(id: string): Promise<Outline | null> {
+  async #fetch(id: string): Promise<ListEntry | null> {
     const ends = await Promise.all([this.#journal.peek(id, 1), this.#journal.peekLast(id)]).catch((error: unknown) => {
       if (isUnavailable(error)) return [];
       throw error;
@@ -46,7 +44,7 @@ export class Outlines {
     const [first, last] = [firstEvent.safeParse(ends[0]?.event).data, lastEvent.safeParse(ends[1]?.event).data];
     if (!first || !last) return null;
     const { atMs: startedAtMs, who, ticket } = first;
-    const outline = {
+    const entry = {
       id,
       startedAtMs,
       who,
@@ -54,8 +52,8 @@ export class Outlines {
       state: last.how,
       ...("clusters" in first && { clusters: first.clusters }),
     };
-    this.#kept.set(id, outline);
-    if (this.#kept.size > MAX_OUTLINES) this.#kept.delete(this.#kept.keys().next().value ?? "");
-    return outline;
+    this.#kept.set(id, entry);
+    if (this.#kept.size > MAX_LIST_ENTRIES) this.#kept.delete(this.#kept.keys().next().value ?? "");
+    return entry;
   }
 }
