@@ -54,9 +54,12 @@ export const actionSchema = z
     when: z.string().optional(),
     /**
      * What the action switches off. This is recorded first, as a debt until `paidBy` (a condition) holds on that node again, through the same
-     * run or a step of a later one. `was`: the old value, as CEL over the node's values.
+     * run or a step of a later one. `was`: the old value, as CEL over the node's values. `paidOnlyIf`: a further condition, for a `paidBy`
+     * that also holds while the debt cannot be paid, so that the step goes on and the debt stays.
      */
-    owes: z.strictObject({ what: z.string(), was: expression.optional(), paidBy: name }).optional(),
+    owes: z
+      .strictObject({ what: z.string(), was: expression.optional(), paidBy: name, paidOnlyIf: name.optional() })
+      .optional(),
     /**
      * What the host does by itself some time after the command, even if the run is paused: `after` is CEL yielding seconds, null if there is
      * no such limit; `does` is a text for people.

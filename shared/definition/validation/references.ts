@@ -77,6 +77,8 @@ function ofActions(d: DefinitionFile, need: Need): void {
     need([...at, "underway"], "condition", action.underway, d.conditions);
     need([...at, "when"], "flag option", action.when, optionsOf(d, "flag"));
     need([...at, "owes", "paidBy"], "condition", action.owes?.paidBy, d.conditions);
+    need([...at, "owes", "paidOnlyIf"], "condition", action.owes?.paidOnlyIf, d.conditions);
+
     need([...at, "each", "parameter"], "parameter", action.each?.parameter, action.parameters);
     for (const [i, name] of action.requires.entries())
       need([...at, "requires", i], "requirement", name, d.requirements);

@@ -372,7 +372,7 @@ actions:
     given: &leaf-given { leafHost: "@leaf.host", leafPort: "@leaf.port" }
     goal: detached
     # Paid only after the rebalance: until then the next stop or roll would be refused.
-    owes: { what: attachment, was: '"attached and balanced"', paidBy: balanced }
+    owes: { what: attachment, was: '"attached and balanced"', paidBy: balanced, paidOnlyIf: leaves-online }
     source: W
   # Never FORCE, which orphans conflicting data. NO REBALANCE, since another leaf of its host may still be down.
   attach-leaf:
@@ -879,6 +879,10 @@ conditions:
         says: '@allLeavesOnline ? "balanced" : "not rebalanced while a leaf is away"'
         else: '"partitions of " + @unbalanced.join(", ") + " are not balanced"'
         source: W
+  leaves-online:
+    says: every leaf online
+    byHand: { cluster.leaves: *all-online }
+    all: [{ that: "@allLeavesOnline", else: '"a leaf is away"', source: "ATTACH LEAF" }]
   dispensable:
     says: the other availability group is online and serves all its partitions
     byHand:

@@ -7,6 +7,7 @@ import { timeMs } from "../../../../../shared/definition/duration.ts";
 import { formatDuration } from "../../../../../shared/duration-text.ts";
 import { memoizeLast } from "../../../../../shared/memoize-last.ts";
 import { nameCommandPlace } from "../../../../../shared/text.ts";
+import { type Debt, isDebtOf } from "../../../plan/debt.ts";
 import { goalOf as goalOfPart, spokenState } from "../../../plan/node-states.ts";
 import { issuesCommands } from "../../../plan/phase-kinds.ts";
 import type { Effect, StepDecision } from "../../base/decision.ts";
@@ -354,8 +355,14 @@ function waiting(context: Context, evaluation: NodeEvaluation): string {
 }
 
 /** Adds a `debt-paid` event for each debt that the node pays by reaching its goal. */
-function settling({ run, phase, node }: Context, step: StepDecision): StepDecision {
-  const paid = run.debts.filter((debt) => debt.node === node && debt.paidBy === phase.plan.until);
+function settling({ run, view, phase, node }: Context, step: StepDecision): StepDecision {
+  const canPay = (debt: Debt): boolean => {
+    const action = Object.values(view.definition.actions).find(({ owes }) => isDebtOf(debt, owes?.what));
+    const condition = action?.owes?.paidOnlyIf;
+    return condition === undefined || evaluateNode(run, view, node, condition).verdict.holds === "yes";
+  };
+  const paid = run.debts.filter((debt) => debt.node === node && debt.paidBy === phase.plan.until && canPay(debt));
+
   const events = paid.map(({ what }): Effect => ({ do: "append", event: { type: "debt-paid", node, what } }));
   return { ...step, effects: [...step.effects, ...events] };
 }

@@ -77,6 +77,18 @@ test("a detached leaf stays owed after an abort, and a start attaches it", async
   clean(scene);
 });
 
+test("a leaf that returns while another is away stays owed its rebalance, which the next start makes", async () => {
+  const scene = createScene(WH_PROD);
+  await scene.fleet.runOnHost("drain", "leaf-1");
+  await scene.fleet.runOnHost("drain", "leaf-2");
+  await scene.fleet.runOnHost("return", "leaf-1");
+  expect(listDebts(scene)).toEqual(["leaf-1 attachment", "leaf-2 attachment"]);
+  await scene.fleet.runOnHost("return", "leaf-2");
+  await done(scene, "start");
+  expect(listDebts(scene)).toEqual([]);
+  clean(scene);
+});
+
 test("a leaf that the master attaches by itself gets no ATTACH LEAF, and one that fails is never forced", async () => {
   const scene = createScene(WH_PAIR, ["l1:attaches-itself", "l2:attach-fails"]);
   await scene.fleet.start("roll");
