@@ -41,7 +41,7 @@ const LAUNCHER =
   /^(java|(platform-)?python|pypy|perl|ruby|node|(ba|da|k|z)?sh|beam(\.smp)?|erl(exec)?|env|numactl|nice|ionice|taskset|chrt|prlimit|setsid|nohup|stdbuf|su|sudo|runuser|snap|docker|podman)[\d.]*$/;
 /** The names under which dpkg and rpm unpack or set aside a file. A process shows them once its program was replaced. */
 const REPLACED_SUFFIX = /(\.dpkg-(new|tmp)|;[0-9a-f]{8})$/;
-/** For one node. AtScale has the most, one or two for each of its services. */
+/** For one node, which may have one or two for each of its services. */
 const MAX_PROGRAMS = 128;
 const MAX_LINKS = 8;
 const EXECUTABLE = 0o111;

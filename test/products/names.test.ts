@@ -30,10 +30,13 @@ const isOwn = (file: string, product: string) =>
   file.startsWith(`shared/products/${product}/`) ||
   file.startsWith(`controller/rehearsal/simulator/products/${product}/`);
 
-/** Collects each product's declared results, and knows nothing else of them. */
-const isRegistration = (file: string, line: string): boolean =>
-  file === "shared/definition/typing/probe-results.ts" &&
-  /^import \* as \w+ from "[./]+products\/\w+\/results\.ts";$|^ {2}\.\.\.\w+\.(formats|inspections),$/.test(line);
+/** The lines that collect each product's declared results and packaging, and know nothing else of them. */
+const REGISTRATIONS: Readonly<Record<string, RegExp>> = {
+  "shared/definition/typing/probe-results.ts":
+    /^import \* as \w+ from "[./]+products\/\w+\/results\.ts";$|^ {2}\.\.\.\w+\.(formats|inspections),$/,
+  "shared/products/packaging.ts": /^import \* as \w+ from "\.\/\w+\/packaging\.ts";$|^ {2}\w+\.packaging,$/,
+};
+const isRegistration = (file: string, line: string): boolean => REGISTRATIONS[file]?.test(line) ?? false;
 
 test("no code outside a product's own folders names it", () => {
   const named = PARTS.flatMap(filesUnder).flatMap((file) => {

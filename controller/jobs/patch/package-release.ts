@@ -14,7 +14,7 @@ interface PackageChange {
 
 /** A longer name or version is not understood. */
 const LONGEST_TEXT = 256;
-/** As in postgresql-15, postgresql15-server and singlestoredb-server8.5.18-a22abb5ba4. */
+/** As in postgresql-15, postgresql15-server and db-server8.5.18-a22abb5ba4. */
 const VERSION_IN_NAME = /-?\d+(?:\.\d+)*(?:-[0-9a-f]{7,}$)?/;
 
 /**
