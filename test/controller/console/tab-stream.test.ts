@@ -17,7 +17,9 @@ test("the console asks for patches, and its pages get whole states", async () =>
   const fetch = vi.fn(async (_url: string) => new Response(body));
   vi.stubGlobal("fetch", fetch);
   vi.stubGlobal("document", { hidden: false, addEventListener: () => {} });
-  onTestFinished(() => void vi.unstubAllGlobals());
+  // The page's clock starts when it is imported, and would tick on in the tests that follow.
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers().unstubAllGlobals());
   const { follow } = await import(TAB_STREAM);
   const heard: unknown[] = [];
   await new Promise<void>((resolve) =>
