@@ -114,7 +114,6 @@ test("the web console is a client of the HTTP API: of the rest it has only types
       "shared/job-progress.ts",
       "shared/timeline/spans.ts",
       "shared/shorten-text.ts",
-      "shared/wire/json-patch.ts",
       "shared/wire/shown-states.ts",
       "shared/wire/spare-nodes.ts",
       "shared/wire/step-states.ts",

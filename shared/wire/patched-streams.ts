@@ -1,7 +1,7 @@
 /** The small form of the streams of runs and jobs: the first message is whole, and each later one has only the field `patch`. */
 
+import { applyPatch, compare } from "fast-json-patch";
 import { FLEET_TYPES } from "./fleet-client.ts";
-import { applyPatch, createPatch, type JsonPatch } from "./json-patch.ts";
 import { normalizeMessage } from "./load-proto.ts";
 
 const PATCHED = ["WatchRun", "WatchOrder"] as const;
@@ -17,7 +17,7 @@ export async function* sendPatches<T extends object>(
   for await (const message of messages) {
     // A patch applies to the message as its receiver has decoded it, with every default.
     const now = normalizeMessage(FLEET_TYPES[method].resolvedResponseType, message);
-    yield before ? { patch: JSON.stringify(createPatch(before, now)) } : message;
+    yield before ? { patch: JSON.stringify(compare(before, now)) } : message;
     before = now;
   }
 }
@@ -27,7 +27,7 @@ export async function* receivePatches<T>(messages: AsyncIterable<T>): AsyncGener
   let whole: T | undefined;
   for await (const message of messages) {
     const { patch } = message as { patch?: string };
-    whole = whole && patch ? applyPatch(whole, JSON.parse(patch) as JsonPatch) : message;
+    whole = whole && patch ? applyPatch(structuredClone(whole), JSON.parse(patch)).newDocument : message;
     yield whole;
   }
 }

@@ -4,8 +4,8 @@
  */
 
 import { computed, effect, signal } from "@preact/signals";
+import { applyPatch, type Operation } from "fast-json-patch";
 import { escapeValue } from "../../../shared/text.ts";
-import { applyPatch, type JsonPatch } from "../../../shared/wire/json-patch.ts";
 import { ApiError, type Problem, request } from "./api.ts";
 import { nowMs } from "./clock.ts";
 
@@ -86,7 +86,8 @@ async function listen(path: string, signal: AbortSignal): Promise<boolean> {
     streamProblem.value = null;
     const kind = event.replace(/-patch$/, "");
     const value = JSON.parse(data, escapeValue) as object;
-    const whole = kind === event ? value : applyPatch(states.get(kind) ?? {}, value as JsonPatch);
+    const whole =
+      kind === event ? value : applyPatch(structuredClone(states.get(kind) ?? {}), value as Operation[]).newDocument;
     states.set(kind, whole);
     source?.hear(kind, whole);
     if (event === "end") return true;

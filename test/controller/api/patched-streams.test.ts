@@ -1,5 +1,6 @@
 /** The streams of a run and of a job, each read in its whole and its small form at the same time. In virtual time. */
 
+import { applyPatch, type Operation } from "fast-json-patch";
 import { expect, test } from "vitest";
 import { fleetHandlers } from "../../../controller/api/fleet-service.ts";
 import type { RequestContext } from "../../../controller/api/http/routes/route.ts";
@@ -9,7 +10,6 @@ import { localCalls } from "../../../controller/api/local-calls.ts";
 import { LOCAL } from "../../../shared/identity/caller.ts";
 import { silentLogger } from "../../../shared/log.ts";
 import { FleetClient } from "../../../shared/wire/fleet-client.ts";
-import { applyPatch, type JsonPatch } from "../../../shared/wire/json-patch.ts";
 import { receivePatches } from "../../../shared/wire/patched-streams.ts";
 import { modelFleet, openCli } from "../../scenarios/drain/virtual-cli.ts";
 import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
@@ -48,7 +48,11 @@ test.each([
     await route.answer.stream({ ...route.query.parse(patches ? { patches: "true" } : {}), ...named }, context, to);
     const states: object[] = [];
     for (const { event, data } of events.filter((one) => one.event !== "entry"))
-      states.push(event.endsWith("-patch") ? applyPatch(states.at(-1) ?? {}, data as JsonPatch) : (data as object));
+      states.push(
+        event.endsWith("-patch")
+          ? applyPatch(structuredClone(states.at(-1) ?? {}), data as Operation[], true).newDocument
+          : (data as object),
+      );
     return { bytes: JSON.stringify(events).length, states, kinds: new Set(events.map(({ event }) => event)) };
   };
 

@@ -1,7 +1,8 @@
 /** What goes on, as it happens: the status of the clusters, a run, and a job. */
+
+import { compare } from "fast-json-patch";
 import { z } from "zod";
 import { LIMITS } from "../../../../shared/limits.ts";
-import { createPatch } from "../../../../shared/wire/json-patch.ts";
 import { isJobId } from "../../../store/jobs/job-events.ts";
 import { readHeader } from "../read-input.ts";
 import { number, ofCluster } from "../routes/inputs.ts";
@@ -78,9 +79,7 @@ type SendState = (state: object) => Promise<void>;
 function openStates(event: string, query: StreamQuery, to: EventStream): SendState {
   let before: object | undefined;
   return (state) => {
-    const sent = to.send(
-      before ? { event: `${event}-patch`, data: createPatch(before, state) } : { event, data: state },
-    );
+    const sent = to.send(before ? { event: `${event}-patch`, data: compare(before, state) } : { event, data: state });
     if (query.patches) before = state;
     return sent;
   };
