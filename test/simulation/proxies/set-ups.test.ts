@@ -289,3 +289,18 @@ test("autostart gives up on a balancer that keeps refusing", async () => {
   // The roll, the start, and three more tries.
   expect(stage.witness.logs.all()).toHaveLength(5);
 });
+
+test("an abort while the pooler is being paused lets its clients through again", async () => {
+  const { stage, operator, proxies, ...site } = await openSite();
+  // The pause waits for a transaction, so the abort arrives before its result.
+  proxies.onPause = () => {
+    proxies.transactionUntilMs = stage.clock.nowMs + 1_500;
+    void operator.ask({ do: "abort", who: "ann", reason: "" });
+  };
+  await site.start();
+  await site.desk.until(() => proxies.isPaused);
+  await stage.pass(60_000);
+  expect(operator.run?.status).toMatchObject({ how: "aborted" });
+  expect(proxies.delays).not.toContain("only the timer ended a pause");
+  expect(site.countCommands("/resume/")).toBe(1);
+});

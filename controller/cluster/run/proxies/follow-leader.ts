@@ -251,6 +251,11 @@ function endUnusedPauses(turn: ProxyTurn): boolean {
   const { run } = turn;
   const isUnused = (target: ProxyTarget): boolean => evaluatePause(turn, target) === "unusable";
   const pausedTargets = turn.targets.filter((target) => findOpenPause(turn, target));
+  // An aborted run ends next, so it awaits the result of a pause that is under way. Only then can it resume that pooler.
+  if (run.status.is === "aborting" && pausedTargets.some(turn.isBusy) && !turn.hasWaited("abort", NEEDED_WITHIN_MS)) {
+    turn.says.push("Waiting for a proxy's command, to let its clients through again.");
+    return true;
+  }
   const canRunGoOnWithout = (target: ProxyTarget): boolean => turn.isOptional(target) && run.status.is === "running";
   const mustEndAll = pausedTargets.some((target) => isUnused(target) && !canRunGoOnWithout(target));
   if (mustEndAll) return pausedTargets.map((target) => resume(turn, target)).includes(true);
