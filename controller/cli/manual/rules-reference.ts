@@ -9,7 +9,7 @@ const RUN_PAUSES: Readonly<Record<keyof typeof PAUSE_REASONS, string>> = {
   asked: "A person has paused it.",
   blocked: "Something on the host keeps a node from its target state.",
   changed: "A node is no longer in the state in which the run saw it.",
-  "cluster-down": "The cluster has stopped during a change that is for one that runs.",
+  "cluster-down": "The cluster, or a left-out node that a start needs, has stopped during a change that relies on it.",
   "command-failed": "A command or task has failed.",
   "command-refused": "The agent did not run a command.",
   "command-unknown": "The result of a command is unknown, and it may still run.",

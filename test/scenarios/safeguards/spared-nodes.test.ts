@@ -1,6 +1,7 @@
-/** A restart that leaves the leader running starts the others as its replicas, and compares none of their copies. */
+/** A restart that leaves a node running relies on that node when it starts the others. */
 
 import { expect, test } from "vitest";
+import { openHistorySite } from "../../simulation/histories/history-site.ts";
 import { AnyHosts } from "../../simulation/products/any-product.ts";
 import { openSite } from "../unfinished/site.ts";
 
@@ -25,5 +26,18 @@ test("the replicas start while the leader runs", async () => {
 test("no replica starts once the leader is lost", async () => {
   const { leader, starts, why } = await restartReplicas(true);
   expect(starts).toEqual([]);
-  expect(why).toContain(`${leader}, which is left out and was to lead, is not seen running`);
+  expect(why).toContain(`no longer seen running: ${leader}`);
+});
+
+test.each([
+  ["c1", "the engines need it", false],
+  ["q1", "it starts last", true],
+])("AtScale loses %s, which the restart has left running: %s", async (node, _why, startsEngines) => {
+  const site = await openHistorySite({ product: "atscale" });
+  await site.begin(`restart db --without ${node}`);
+  await site.until(() => site.commands().includes("e2 stop"));
+  site.stage.hosts.get(node)?.losePower(1_000);
+  await site.pass(600_000);
+  expect(site.commands().includes("e1 start")).toBe(startsEngines);
+  expect((await site.muster("why db")).out.includes(`no longer seen running: ${node}`)).toBe(!startsEngines);
 });

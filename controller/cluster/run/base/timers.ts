@@ -176,6 +176,7 @@ export type PreconditionName =
   | "rules"
   | "requirements"
   | "cluster-runs"
+  | "spared"
   | "achieved"
   | "order"
   | "copies"

@@ -1,6 +1,6 @@
 /**
- * Ensures that a roll or return starts a node only while another node of the cluster still runs, and a restart that leaves the leader
- * running only while that leader does. Otherwise, as after a blackout, only a new `muster start` knows which node must go first. Pure.
+ * Ensures that a roll or return starts a node only while another node of the cluster still runs. If all are down, as
+ * after a blackout, only `muster start` knows which node must go first. Pure.
  */
 
 import { formatVerb } from "../../../../shared/advice/format-request.ts";
@@ -21,21 +21,10 @@ import { listLeaderRequirements } from "./requirements-precondition.ts";
 /** This many of the nodes last seen running are probed at a time, so that the cost does not grow with the cluster. */
 const ASKED_AT_ONCE = 2;
 
-/** Whether the phase starts a node as part of its turn, or to follow a leader that the run leaves out. */
-export function rejoinsCluster(run: Run, definition: Definition, { plan }: RunPhase): boolean {
-  if (isAuxiliary(plan) || !isStartAction(definition, plan.action, plan.until)) return false;
-  return plan.turn !== undefined || findLeftOutLeader(run) !== undefined;
+/** Whether the phase starts a node as part of its turn. */
+export function rejoinsCluster(_run: Run, definition: Definition, { plan }: RunPhase): boolean {
+  return plan.turn !== undefined && !isAuxiliary(plan) && isStartAction(definition, plan.action, plan.until);
 }
-
-/** The nodes that were running, at least in part, when the run was planned. */
-const listFoundRunning = ({ plan }: Run): string[] =>
-  plan.nodes.flatMap(({ node, isNow }) => (isNow === "stopped" || isNow === "unknown" ? [] : node));
-
-/** Finds the bound node, such as the leader, that the run leaves running. The plan has then compared no copies of the others. */
-const findLeftOutLeader = (run: Run): string | undefined =>
-  Object.values(run.bound)
-    .map(({ node }) => node)
-    .find((node) => run.plan.spared?.includes(node));
 
 /**
  * Returns null if the node may start. Otherwise it waits while other nodes are probed, and pauses the run if none of
@@ -49,17 +38,18 @@ export function checkClusterRuns(run: Run, input: DecisionInput, phase: RunPhase
     (rule) => !phase.steps.keys().some((node) => isOverridden(run, rule, node)),
   );
   if (stoppedCondition === null || requiresLeader) return null;
-  const leader = phase.plan.turn === undefined ? findLeftOutLeader(run) : undefined;
-  const others = leader === undefined ? listFoundRunning(run).filter((node) => !phase.steps.has(node)) : [leader];
+  // The nodes to ask are those outside this phase that were running, at least in part, when the run was planned.
+  const others = run.plan.nodes.flatMap(({ node, isNow }) =>
+    isNow === "stopped" || isNow === "unknown" || phase.steps.has(node) ? [] : node,
+  );
   const evaluateStopped = (node: string, watermark?: number) =>
     evaluateNode(run, input, node, stoppedCondition, watermark);
   const isSeenRunning = (node: string, watermark?: number) => isSeenFalse(evaluateStopped(node, watermark));
   if (others.length === 0 || others.some((node) => isSeenRunning(node))) return null;
   const unknown = others.filter((node) => evaluateStopped(node).verdict.holds === "unknown");
   if (unknown.length === 0 || countWaitedMs(input, "cluster-runs") > scaledDeadline(REVERIFY_WITHIN_MS, input.speed)) {
-    const missing = leader === undefined ? "no other node is" : `${leader}, which is left out and was to lead, is not`;
-    const reason = `${missing} seen running, so ${listed([...phase.steps.keys()])} would start alone`;
-    const passesWhen = `${leader ?? "another node"} runs; to start the cluster in its own order, abort and run ${formatVerb("start", run.cluster.name)}`;
+    const reason = `no other node is seen running, so ${listed([...phase.steps.keys()])} would start alone`;
+    const passesWhen = `another node runs; to start the cluster in its own order, abort and run ${formatVerb("start", run.cluster.name)}`;
     return pause(input, "cluster-down", reason, null, null, { passesWhen, override: null });
   }
   // Watermark 0 also accepts observations from before the run's last command. They prove nothing now, but show which

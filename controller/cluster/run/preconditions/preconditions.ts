@@ -24,6 +24,7 @@ import { checkRequirements } from "./requirements-precondition.ts";
 import { checkRivals, mayStartNodes } from "./rivals-precondition.ts";
 import { checkRoles, renewListings, stopsByRole } from "./roles-precondition.ts";
 import { checkRules } from "./rules-precondition.ts";
+import { checkSpared, startsBesideSpared } from "./spared-precondition.ts";
 import { awaitOwnStart } from "./starting-precondition.ts";
 
 export interface Precondition {
@@ -60,6 +61,7 @@ const PRECONDITIONS: readonly Precondition[] = [
   { name: "rules", appliesTo: always, check: checkRules, isProbedEarly: true },
   { name: "requirements", appliesTo: always, check: checkRequirements, isProbedEarly: true },
   { name: "cluster-runs", appliesTo: rejoinsCluster, check: checkClusterRuns, isProbedEarly: true },
+  { name: "spared", appliesTo: startsBesideSpared, check: checkSpared, isProbedEarly: true },
   { name: "achieved", appliesTo: always, check: recheckAchieved },
   { name: "order", appliesTo: (_run, _definition, { plan }) => plan.kind === "action", check: checkOrder },
   {
