@@ -123,6 +123,10 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
     ["m1", UNBALANCED, "no: partitions of sales are not balanced"],
     ["m1", { ...UNBALANCED, ...leaves("detached") }, "yes"],
   ],
+  "conditions.leaves-online": [
+    ["m1", {}, "yes"],
+    ["m1", leaves("detached"), "no: a leaf is away"],
+  ],
   "conditions.dispensable": [
     ["l1", onMaster({ placement: { status: [partition("master"), partition("replica", L2)] } }), "yes"],
     ["l1", onMaster(ONE_COPY), "no: redundancy_level is 1"],

@@ -61,9 +61,9 @@ const PRECONDITIONS: readonly Precondition[] = [
   { name: "rules", appliesTo: always, check: checkRules, isProbedEarly: true },
   { name: "requirements", appliesTo: always, check: checkRequirements, isProbedEarly: true },
   { name: "cluster-runs", appliesTo: rejoinsCluster, check: checkClusterRuns, isProbedEarly: true },
-  { name: "spared", appliesTo: startsBesideSpared, check: checkSpared, isProbedEarly: true },
   { name: "achieved", appliesTo: always, check: recheckAchieved },
   { name: "order", appliesTo: (_run, _definition, { plan }) => plan.kind === "action", check: checkOrder },
+  { name: "spared", appliesTo: startsBesideSpared, check: checkSpared, isProbedEarly: true },
   {
     name: "copies",
     appliesTo: (_run, _definition, phase) => findFirstBinding(phase) !== null,
