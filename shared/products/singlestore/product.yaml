@@ -1405,7 +1405,8 @@ health:
       remedy: Do not drop it unchecked. Follow the vendor's "Understanding Orphaned Partitions".
     unbalanced:
       from: [balance-needed, partitions-balanced]
-      unless: "!@allLeavesOnline || size(@healthy) < size(cluster.databases) || size(needs.restore) > 0"
+      # A drained leaf may attach itself after a boot. It should lead no partition until its return, which rebalances.
+      unless: "!@allLeavesOnline || size(node.down) > 0 || size(@healthy) < size(cluster.databases) || size(needs.restore) > 0"
       cost: Some leaves do more than their share of the work. Muster refuses a stop and a roll.
       remedy: Run REBALANCE PARTITIONS on those databases.
   ignores:
