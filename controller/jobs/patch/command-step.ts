@@ -19,7 +19,7 @@ import { placeBootHolds } from "../hosts/boot-holds.ts";
 import { checkBootOrder, refuseFreshBoot, STILL_STARTING } from "../hosts/boot-order.ts";
 import { refuseOwnMajority } from "../hosts/plan-hosts.ts";
 import { findDownload } from "./downloads.ts";
-import { inspectHost } from "./inspect-host.ts";
+import { inspectHost, refuseDrainedHost } from "./inspect-host.ts";
 import { selectPatchRunOptions } from "./patch-scope.ts";
 import { repeatStops } from "./policy.ts";
 
@@ -38,6 +38,7 @@ export async function attemptCommand(context: JobContext, job: Job, step: Comman
   // The boot id is read before the probes, so the agent refuses the command if its host has rebooted since.
   const { agent, refused } = await inspectHost(context.agents, host, [action], action === "download");
   refused.push(...refuseUnreadClusters(context.clusters, job.options.overrides));
+  if (!isPreparation(action)) refused.push(...refuseDrainedHost(context, job, host));
   if (action === "reboot") refused.push(...refuseOwnMajority(context, [host], job.options));
   const command = agent?.hostCommands.find((one) => one.action === action);
   if (!agent || !command?.argv.length || refused.length > 0)

@@ -56,7 +56,10 @@ export function listNewReleases({ steps, options: { overrides } }: Job): Release
   return found.filter(({ step }) => unpatched.has(step.host));
 }
 
-/** Pauses the job once all downloads have ended, so that one answer covers every host. */
+/**
+ * Pauses the job once all downloads have ended, so that one answer covers every host. The resume of an earlier patch leaves those packages
+ * out instead: nodes may be down, and the hosts that are done do not have them.
+ */
 export function pauseForNewRelease(job: Job): JobEffect[] {
   if (job.status.is !== "running" || !job.steps.filter(isDownload).every(isResolved)) return [];
   const releases = listNewReleases(job);
@@ -73,6 +76,11 @@ export function pauseForNewRelease(job: Job): JobEffect[] {
   const shown =
     changes.length > MAX_NAMED ? [...changes.slice(0, MAX_NAMED), `and ${changes.length - MAX_NAMED} more`] : changes;
   const reason = `the updates include another release of a database: ${shown.join("; ")}${isUntouched(job) ? ". No node was stopped" : ""}`;
+  const wasTried = releases.some(({ name, step }) => step.work?.withoutPackages?.includes(name));
+  if (job.options.resumes && !wasTried) {
+    const why = `this resume leaves out another release of a database: ${shown.join("; ")}`;
+    return [append({ type: "order-repeated", step: first.step.index, reason: why, ...leaveOutReleases(releases) })];
+  }
   if (job.onPause === "abort") return [append(endJob(job, "aborted", `Aborted instead of pausing: ${reason}`))];
   return [append({ type: "order-paused", rule: VERSION_RULE, reason, step: first.step.index })];
 }
@@ -85,9 +93,11 @@ export function answerReleasePause(job: Job, accept: readonly string[]): PauseAn
   if (!isPausedForRelease(job)) return null;
   if (accept.length > 0) return accept.every((rule) => rule === VERSION_RULE) ? { anew: [], accept } : null;
   const releases = listNewReleases(job);
-  if (releases.length === 0) return { anew: [] };
-  return {
-    anew: [...new Set(releases.flatMap(({ step }) => step.work?.id ?? []))],
-    withoutPackages: [...new Set(releases.map(({ name }) => name))],
-  };
+  return releases.length === 0 ? { anew: [] } : leaveOutReleases(releases);
 }
+
+/** Returns the downloads to repeat, and the packages that they leave out. */
+const leaveOutReleases = (releases: readonly ReleaseOnHost[]): { anew: string[]; withoutPackages: string[] } => ({
+  anew: [...new Set(releases.flatMap(({ step }) => step.work?.id ?? []))],
+  withoutPackages: [...new Set(releases.map(({ name }) => name))],
+});

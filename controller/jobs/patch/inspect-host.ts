@@ -1,10 +1,15 @@
 /** Finds out whether a host can be patched. Changes nothing. */
+
 import { type HostAction, isHostAction, PATCHING_KEYS } from "../../../shared/config/patching.ts";
 import { describeError } from "../../../shared/text.ts";
 import type { DescribeResponse } from "../../../shared/wire/generated/muster/agent/v1/DescribeResponse.ts";
+import { refuseOtherJobs } from "../../cluster/plan/drain/drained-nodes.ts";
 import type { Refusal } from "../../cluster/plan/plan-types.ts";
 import type { Agents } from "../../runtime/agents/agents.ts";
+import type { Job } from "../../store/jobs/job.ts";
 import { refuse } from "../engine/begin-step.ts";
+import type { JobContext } from "../engine/kind.ts";
+import { selectPatchRunOptions } from "./patch-scope.ts";
 
 /** The commands that a host need not have. */
 const OPTIONAL: readonly string[] = ["download", "has-updates"];
@@ -44,4 +49,18 @@ export async function inspectHost(
     })
     .join("");
   return { host, agent, refused: problems === "" ? [] : refuseHost("cannot-patch", problems, passesWhen) };
+}
+
+/** Refuses a host that another job has drained since the plan. No run checks that for a cluster that the patch stops as a whole. */
+export function refuseDrainedHost({ clusters, readClusterRecord }: JobContext, job: Job, host: string): Refusal[] {
+  if (job.options.overrides.includes("drained-by-other")) return [];
+  const refused = clusters.listOn(host).flatMap((name) => {
+    const cluster = clusters.known.get(name)?.cluster;
+    if (!cluster) return [];
+    const nodes = cluster.nodes.flatMap((node) => (node.host === host ? node.name : []));
+    const options = { ...selectPatchRunOptions(job, cluster), nodes };
+    return refuseOtherJobs({ cluster, verb: "drain", options, clusterRecord: readClusterRecord(name) });
+  });
+  // Each cluster on the host names the same drain.
+  return refused.slice(0, 1);
 }

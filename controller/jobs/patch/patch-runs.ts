@@ -4,7 +4,7 @@ import type { Job, RunStep } from "../../store/jobs/job.ts";
 import type { Attempt } from "../engine/begin-step.ts";
 import type { JobContext } from "../engine/kind.ts";
 import { selectStepOptions } from "../engine/run-step.ts";
-import { inspectHost } from "./inspect-host.ts";
+import { inspectHost, refuseDrainedHost } from "./inspect-host.ts";
 import { repeatStops } from "./policy.ts";
 import { ACTIONS_FOR } from "./sequence-patch.ts";
 
@@ -16,8 +16,10 @@ export async function checkPatchBatch(context: JobContext, job: Job, first: RunS
     ({ batch, state }) => batch === first.batch && state !== "skipped" && state !== "unneeded",
   );
   const checks = steps.map(async (step) => {
-    if (step.verb === "patch")
-      return (await inspectHost(agents, step.host, ACTIONS_FOR[job.options.reboot ?? "if-needed"])).refused;
+    if (step.verb === "patch") {
+      const { refused } = await inspectHost(agents, step.host, ACTIONS_FOR[job.options.reboot ?? "if-needed"]);
+      return [...refused, ...refuseDrainedHost(context, job, step.host)];
+    }
     if (step.verb !== "drain" || step === first) return [];
     // The host that an earlier job has left drained returns before the next one goes down.
     if (job.options.resumes && step.host !== first.host) return [];

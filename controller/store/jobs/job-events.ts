@@ -213,6 +213,8 @@ export type JobEventBody =
       readonly reason: string;
       /** Silent nodes whose command was not seen to work. They stay out even if they answer again, or the command would run twice. */
       readonly without?: readonly string[];
+      /** Packages that the job's downloads leave out from now on. */
+      readonly withoutPackages?: readonly string[];
     }
   | ({ readonly type: "host-command-issued" } & IssuedCommand)
   | {

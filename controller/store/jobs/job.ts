@@ -244,7 +244,7 @@ function applyEvent(job: Job, event: Exclude<JobEvent, Created>): Job {
     case "order-repeated": {
       const hosts = job.steps.filter(({ kind, work }) => kind === "power" && work && event.anew.includes(work.id));
       const repeated = [...new Set([event.step, ...hosts.map(({ index }) => index)])];
-      return changeSteps(forgetWork(job, event.anew), repeated, (step) => ({
+      return changeSteps(forgetWork(applyChoices(job, event), event.anew), repeated, (step) => ({
         ...step,
         repeats: step.repeats + 1,
         ...(step.kind === "run" && event.without && { without: [...(step.without ?? []), ...event.without] }),
@@ -297,7 +297,10 @@ function applyEvent(job: Job, event: Exclude<JobEvent, Created>): Job {
   }
 }
 
-function applyChoices(job: Job, { accept, withoutPackages }: Extract<JobEvent, { type: "order-resumed" }>): Job {
+function applyChoices(
+  job: Job,
+  { accept, withoutPackages }: Pick<Extract<JobEvent, { type: "order-resumed" }>, "accept" | "withoutPackages">,
+): Job {
   return {
     ...job,
     ...(accept && { options: { ...job.options, overrides: [...job.options.overrides, ...accept] } }),

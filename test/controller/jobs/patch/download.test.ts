@@ -78,6 +78,30 @@ test.each([
   expect(listInstalled()[0]).toEqual([SERVER_PACKAGE]);
 });
 
+test("the resume of an ended patch leaves a new series out, and says so", async () => {
+  const { exits, packages, listInstalled } = await open();
+  packages.failsOnce.add("c");
+  await exits(1, "patch keys --yes");
+  packages.updates = [CURL, NEW_SERIES];
+  expect(await exits(0, "resume order.1 --yes")).toMatch(/not\s+installed:\s+db-server/);
+  expect(listInstalled()).toEqual([["curl"], ["curl"], ["curl"]]);
+});
+
+test("an outage stops nothing for a host that another job has drained while it waited for its window", async () => {
+  const windows = { zone: "UTC", open: ["Sat 20:30 for 4h"] };
+  const { exits, packages, pass, listStops, listInstalled } = await open(HOSTS, { windows });
+  await exits(130, "patch keys --outage keys --in-window --yes --detach");
+  await pass(60_000);
+  await exits(0, "host drain b --job kernel --override window --reason test --yes");
+  await pass(30 * 60_000);
+  expect(await exits(5, "watch order.1")).toMatch(/b\s+was\s+drained\s+by/);
+  expect([listStops("keys").length, packages.installed.size]).toEqual([1, 0]);
+  await exits(0, "host return b --job kernel --yes");
+  await exits(0, "resume order.1");
+  await exits(0, "watch order.1");
+  expect(listInstalled()).toEqual([["curl"], ["curl"], ["curl"]]);
+});
+
 test("a download that leaves nothing out pauses again, and the abort comes first", async () => {
   const { exits, packages, listStops } = await open();
   Object.assign(packages, { updates: [NEW_SERIES], obeysExclusions: false });
