@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { readAdvice } from "../../simulation/advised-person.ts";
 import { stageSharedHosts } from "../../simulation/cases/patch-desk.ts";
 import { openHistorySite } from "../../simulation/histories/history-site.ts";
+import type { SingleStoreHosts } from "../../simulation/products/singlestore.ts";
 import { wrapStage } from "../drain/virtual-cli.ts";
 import { attachSite, openSharedSite, openSite } from "../unfinished/site.ts";
 
@@ -288,4 +289,16 @@ test("a stop pauses if a boot starts the drained node that it leaves out, and it
   await site.pass(40_000);
   await site.carryOut("resume db");
   expect([site.listRunning(), site.simulation.hosts.harms]).toEqual([[], []]);
+});
+
+test("a drained leaf that attaches itself after a blackout gets no advice to rebalance", async () => {
+  const site = await openHistorySite({ product: "singlestore", autostart: true });
+  await site.carryOut("host drain l1");
+  for (const fault of ["*:autostart", "l1:attaches-itself"]) (site.stage.world as SingleStoreHosts).fault(fault);
+  for (const [name, host] of site.stage.hosts) host.losePower(name === "m1" ? 60_000 : 5_000);
+  await site.pass(600_000);
+  expect(site.listRunning()).toEqual(expect.arrayContaining(["m1", "l1"]));
+  expect((await site.muster("status")).out).not.toContain("unbalanced");
+  await site.carryOut("host return l1");
+  await site.exits(0, "status --check");
 });
