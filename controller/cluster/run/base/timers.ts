@@ -177,6 +177,7 @@ export type PreconditionName =
   | "requirements"
   | "cluster-runs"
   | "spared"
+  | "stopping"
   | "achieved"
   | "order"
   | "copies"

@@ -26,6 +26,7 @@ import { checkRoles, renewListings, stopsByRole } from "./roles-precondition.ts"
 import { checkRules } from "./rules-precondition.ts";
 import { checkSpared, startsBesideSpared } from "./spared-precondition.ts";
 import { awaitOwnStart } from "./starting-precondition.ts";
+import { awaitOtherStops, stopsBesideMoving } from "./stopping-precondition.ts";
 
 export interface Precondition {
   readonly name: PreconditionName;
@@ -52,6 +53,7 @@ const PRECONDITIONS: readonly Precondition[] = [
     appliesTo: (run, ...rest) => !run.options?.manual && precedesStopInRoll(run, ...rest),
     check: awaitOwnStart,
   },
+  { name: "stopping", appliesTo: stopsBesideMoving, check: awaitOtherStops },
   { name: "site", appliesTo: beginsTurn, check: checkSite },
   { name: "neighbours", appliesTo: takesMoreDown, check: checkNeighbours },
   { name: "checks", appliesTo: (_run, _definition, { plan }) => plan.part !== "start", check: checkBeforeStop },
