@@ -70,7 +70,7 @@ export interface Outage {
   readonly afterJob: number;
   /** Power has failed again or the shutdown was forced since the last decision, so the stop must be checked again. */
   readonly isOutdated: boolean;
-  /** Mains power has been back after a finished stop. */
+  /** Mains power has been back during this outage, so hosts that were off may have booted. */
   readonly mayHaveBooted?: true;
   readonly stop: EventOf<"ups-stop-ended"> | null;
 }
@@ -94,8 +94,7 @@ export function evolveUps(state: UpsState, event: UpsEvent): UpsState {
     case "ups-disarmed":
       return { ...state, arming: event };
     case "ups-power-changed":
-      if (event.source === "mains" && outage?.phase === "stopped")
-        return { ...change({ mayHaveBooted: true }), power: event };
+      if (event.source === "mains" && outage) return { ...change({ mayHaveBooted: true }), power: event };
       return { ...change(isPowerCut(event.source) ? { isOutdated: true } : {}), power: event };
     case "ups-would-stop":
       return { ...state, last: event, power: power && { ...power, isReported: true } };
