@@ -44,6 +44,8 @@ export class ActingAgents {
   readonly #bus: Bus;
   readonly #product: PlayedProduct;
   #sequence = 0;
+  /** While nodes are slow, the states that their commands have yet to reach. */
+  #pending: Map<Host, boolean> | undefined;
 
   constructor(bus: Bus, clusters: readonly Cluster[], isUp: boolean, product: PlayedProduct = PLAYED_ATSCALE) {
     this.#bus = bus;
@@ -70,6 +72,20 @@ export class ActingAgents {
     signal.addEventListener("abort", () => clearInterval(timer));
   }
 
+  /** From now on commands end at once, but their nodes keep their state, so that a run stays open. */
+  stall(): void {
+    this.#pending = new Map();
+  }
+
+  /** Lets the nodes reach the states that they were told to. */
+  release(): void {
+    for (const [host, isUp] of this.#pending ?? []) {
+      host.isUp = isUp;
+      this.#report(host, []);
+    }
+    this.#pending = undefined;
+  }
+
   readonly answers = {
     Look: ({ looks, token }: LookRequest): object => {
       for (const { node, probes } of looks) {
@@ -82,7 +98,8 @@ export class ActingAgents {
     },
     Execute: ({ id, node, action }: ExecuteRequest): object => {
       const host = this.#hosts.get(node?.node ?? "");
-      if (host) host.isUp = action === "start";
+      if (host && this.#pending) this.#pending.set(host, action === "start");
+      else if (host) host.isUp = action === "start";
       this.commands.add(id);
       return { command: this.#describe(id) };
     },

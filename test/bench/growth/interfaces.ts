@@ -5,7 +5,7 @@ import type { Browser } from "playwright-core";
 import { bundleController } from "../controller-memory.ts";
 import { openHttp } from "../limits/clients.ts";
 import { readChildrenCpuMs } from "./cpu-time.ts";
-import type { Row } from "./rows.ts";
+import type { Row } from "./row.ts";
 import { CLUSTER } from "./shapes.ts";
 import type { Site } from "./site.ts";
 
@@ -44,6 +44,10 @@ export function openCalls(
   mayBeRefused: boolean,
 ): Calls {
   const http = openHttp(`https://127.0.0.1:${new URL(controller.http).port}`, login);
+  const makePlan = async (path: string, body: object): Promise<{ id: string } | undefined> => {
+    if (path === "/v1/orders") return await root.call("PlanOrder", body);
+    return path.endsWith("/runs") ? await root.call("MakePlan", { ...body, cluster: CLUSTER }) : undefined;
+  };
   return {
     cli: (line) => runCli([...line.split(" "), "--controller", root.address]),
     grpc: async ([method, request]) => {
@@ -54,8 +58,7 @@ export function openCalls(
     },
     http: async (asked) => {
       const [path, body] = typeof asked === "string" ? [asked] : asked;
-      const plan =
-        body && path.endsWith("/runs") ? await root.call("MakePlan", { ...body, cluster: CLUSTER }) : undefined;
+      const plan = body && (await makePlan(path, body));
       const sent = body
         ? { method: "POST", body: JSON.stringify({ ...body, plan: plan?.id }) }
         : { method: "GET", body: "" };

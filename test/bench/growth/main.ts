@@ -14,9 +14,11 @@ import { figures } from "../figures.ts";
 import { readCpuMs } from "./cpu-time.ts";
 import { type Calls, INTERFACES, type Interface, openCalls, runCli } from "./interfaces.ts";
 import { findRatio, formatRow, isMissed, MAX_RATIO, type Measured } from "./judge.ts";
-import { listRows, prepareRows, type Row } from "./rows.ts";
+import type { Row } from "./row.ts";
+import { listRows } from "./rows.ts";
 import { ROLES, SHAPES, type Shape, writeClusterFile } from "./shapes.ts";
 import { openSite, type Site } from "./site.ts";
+import { prepareRows } from "./verb-rows.ts";
 
 const GROWTH = 10;
 const OFFLINE_NODES = 500;
@@ -68,7 +70,7 @@ async function measureShape(shape: Shape): Promise<Measured[]> {
   for (const size of sizes) {
     await using site = await openSite(shape, size);
     // The agents of the history have no values for some checks.
-    using calls = openCalls(site, getBrowser, shape.name === "history");
+    using calls = openCalls(site, getBrowser, ["history", "degraded"].includes(shape.name));
     await prepareRows(site, shape);
     for (const [i, { row, through }] of selectRows(shape, site.file).entries())
       rows[i]?.costs.push(await measureRow(site, calls, row, through).catch(describeFailure));

@@ -1,36 +1,13 @@
 /** What is measured: each query and verb, as it is asked through each interface. */
-import type { FleetMethod } from "../../../shared/wire/fleet-client.ts";
+import { join } from "node:path";
+import { ACTING, FLEETS, NODE, type Row } from "./row.ts";
 import { CLUSTER, type Shape } from "./shapes.ts";
-import { type Site, waitUntil } from "./site.ts";
-
-export interface Row {
-  readonly title: string;
-  /** The arguments of `muster`. */
-  readonly cli?: string;
-  readonly grpc?: readonly [method: FleetMethod, request: object];
-  /** A path to get, or a path and the body to post. A run is planned first, as the route demands. */
-  readonly http?: string | readonly [path: string, body: object];
-  /** The path of a page of the console. */
-  readonly console?: string;
-  /** The shapes that have this row; by default all. */
-  readonly on?: readonly Shape["name"][];
-  /** Waits for the end of what the call has begun. A row that has it is measured once. */
-  readonly finish?: (site: Site) => Promise<void>;
-  /** Unmeasured work that brings about the state which the row needs, and which the next row needs. */
-  readonly before?: (site: Site) => Promise<void>;
-  readonly after?: (site: Site) => Promise<void>;
-}
+import type { Site } from "./site.ts";
+import { VERBS } from "./verb-rows.ts";
 
 /** The run and the job that rows read. `prepareRows` makes them. */
 const [RUN, JOB] = [`${CLUSTER}.1`, "order.1"];
-const NODE = `${CLUSTER}-1`;
 const cluster = CLUSTER;
-const FLEETS = ["many", "shared"] as const;
-/** The product of the history prescribes minutes of waiting. */
-const ACTING = [...FLEETS, "large"] as const;
-const BY = { who: "bench", reason: "bench" };
-/** A whole roll takes its nodes one by one, so only its first turn is run. */
-const COMMANDS_OF_TURN = 2;
 
 const query = (title: string, cli: string, grpc: Row["grpc"], http: Row["http"], page?: string): Row => ({
   ...{ title, ...(cli && { cli }), ...(grpc && { grpc }), ...(http && { http }), ...(page && { console: page }) },
@@ -46,13 +23,17 @@ const QUERIES: readonly Row[] = [
   query("status", "status", ["GetStatus", {}], "/v1/status", "/"),
   query("metrics", "", undefined, "/metrics"),
   query("ups", "", ["GetUps", {}], "/v1/ups"),
-  query("windows", "", ["ListWindows", { cluster }], `/v1/clusters/${cluster}/windows`),
-  query("cluster's file", "", ["GetClusterFile", { cluster }], `/v1/clusters/${cluster}/file`),
-  query("approvals", "", ["ListApprovals", {}], "/v1/approvals"),
-  query("members", "", ["ListMembers", {}], "/v1/members"),
+  query("windows", `windows ${cluster}`, ["ListWindows", { cluster }], `/v1/clusters/${cluster}/windows`),
+  query("cluster's file", `cluster show ${cluster}`, ["GetClusterFile", { cluster }], `/v1/clusters/${cluster}/file`),
+  query("approvals", "approvals", ["ListApprovals", {}], "/v1/approvals"),
+  query("members", "members", ["ListMembers", {}], "/v1/members"),
+  query("tokens", "token list", ["ListTokens", {}], undefined),
+  query("products", "products", ["ListProducts", {}], "/v1/products"),
   ...onShapes(
     ACTING,
     query("hosts", "hosts", ["ListHosts", {}], "/v1/hosts", "/hosts"),
+    query("host", "", ["GetHost", { host: NODE }], `/v1/hosts/${NODE}`),
+    query("hosts that need a reboot", "hosts --needs-reboot", undefined, undefined),
     query("doctor", "doctor", ["Diagnose", {}], "/v1/doctor"),
     query("ok-to-stop", `ok-to-stop ${NODE}`, ["OkToStop", { hosts: [NODE] }], `/v1/ok-to-stop?hosts=${NODE}`),
   ),
@@ -61,6 +42,7 @@ const QUERIES: readonly Row[] = [
     query("nodes", "nodes", ["ListNodes", {}], "/v1/nodes"),
     query("clusters", "clusters", ["ListClusters", {}], "/v1/clusters"),
     query("tasks", "tasks", ["ListTasks", {}], "/v1/tasks"),
+    query("capture", `capture ${cluster}`, undefined, undefined),
   ),
   ...onShapes(
     ["many", "history"],
@@ -81,13 +63,29 @@ const QUERIES: readonly Row[] = [
     ),
     query("why", `why ${RUN}`, ["GetRun", { run: RUN }], `/v1/runs/${RUN}`, `/runs/${RUN}`),
     query("log", `log ${RUN}`, ["GetLog", { run: RUN }], `/v1/runs/${RUN}/log`),
-    query("timeline", "", ["GetTimeline", { run: RUN }], `/v1/runs/${RUN}/timeline`),
+    query("node of a run", "", ["GetRunNode", { run: RUN, node: NODE }], `/v1/runs/${RUN}/nodes/${NODE}`),
+    query("timeline", `trace ${RUN}`, ["GetTimeline", { run: RUN }], `/v1/runs/${RUN}/timeline`),
   ),
   ...onShapes(
     ["many"],
     query("why of a job", `why ${JOB}`, ["GetOrder", { order: JOB }], `/v1/orders/${JOB}`, `/runs/${JOB}`),
     query("log of a job", `log ${JOB}`, ["GetLog", { run: JOB }], `/v1/runs/${JOB}/log`),
   ),
+];
+
+const listAdminRows = (folder: string): Row[] => [
+  { title: "user role", cli: "user role bench admin", grpc: ["SetRole", { name: "bench", role: "admin", who: "root" }] },
+  ...onShapes(
+    ["many", "large", "history"],
+    { title: "backup", cli: `backup ${folder}/bench.backup` },
+    { title: "audit verify", cli: "audit verify" },
+    { title: "audit export", cli: `audit export ${cluster}` },
+  ),
+  {
+    ...{ title: "mute", on: ["degraded"], cli: `mute ${cluster} --for 1h --reason bench` },
+    grpc: ["MuteProblems", { cluster, forMs: 3_600_000, who: "bench", reason: "bench" }],
+    http: [`/v1/clusters/${cluster}/mutes`, { forMs: 3_600_000, reason: "bench" }],
+  },
 ];
 
 const planOne = (verb: string): Row => ({
@@ -104,70 +102,18 @@ const planAll = (verb: string, on: Row["on"] & object): Row => ({
   http: ["/v1/orders/plans", { all: true, verb }],
 });
 
-async function awaitRun({ root }: Site, states: readonly string[] = ["done"]): Promise<void> {
-  let last = { state: "", sentence: "" };
-  for await (last of root.watch("WatchRun", { run: cluster, steps: "exceptions" }, AbortSignal.timeout(300_000)))
-    if (last.state === "paused") break;
-  if (!states.includes(last.state)) throw new Error(`the run is ${last.state}: ${last.sentence}`);
-}
-
-const runVerb =
-  (verb: string) =>
-  async (site: Site): Promise<void> => {
-    const { run, plan } = await site.root.call("StartRun", { cluster, verb, ...BY });
-    if (!run) throw new Error(`the ${verb} was refused: ${plan?.refused[0]?.message}`);
-    await awaitRun(site);
-  };
-
-async function awaitJob({ root }: Site): Promise<void> {
-  const [{ id = "" } = {}] = (await root.call("ListOrders", {})).runs;
-  let last = { state: "", sentence: "" };
-  for await (last of root.watch("WatchOrder", { order: id }, AbortSignal.timeout(300_000)))
-    if (last.state === "paused") break;
-  if (last.state !== "done") throw new Error(`${id} is ${last.state}: ${last.sentence}`);
-}
-
-const act = (verb: string): Row => ({
-  ...{ title: verb, cli: `${verb} ${cluster} --yes --reason bench`, on: ACTING, finish: (site) => awaitRun(site) },
-  grpc: ["StartRun", { cluster, verb, ...BY }],
-});
-
-async function abortAfterTurn(site: Site): Promise<void> {
-  const { id } = await site.root.call("GetRun", { run: cluster, steps: "exceptions" });
-  const countCommands = (): number => [...site.agents.commands].filter((one) => one.startsWith(`${id}/`)).length;
-  await waitUntil("the first turn", () => countCommands() >= COMMANDS_OF_TURN);
-  await site.root.call("Abort", { run: id, ...BY });
-  await awaitRun(site, ["aborted"]);
-}
-
-const VERBS: readonly Row[] = [
-  { ...act("restart"), http: [`/v1/clusters/${cluster}/runs`, { verb: "restart", reason: "bench" }] },
-  { ...act("stop"), on: ["large"], after: runVerb("start") },
-  { ...act("start"), on: ["large"], before: runVerb("stop") },
-  {
-    ...{ title: "restart --all", on: FLEETS, finish: awaitJob },
-    grpc: ["StartOrder", { all: true, verb: "restart", ...BY }],
-  },
-  // It comes last, because it leaves unfinished work.
-  { title: "roll, one turn", on: ACTING, grpc: ["StartRun", { cluster, verb: "roll", ...BY }], finish: abortAfterTurn },
-];
-
 export const listRows = ({ path, text }: Site["file"]): Row[] => [
   ...QUERIES,
   { title: "apply", cli: `apply -f ${path}`, grpc: ["Apply", { file: `${cluster}.yaml`, text, who: "bench" }] },
   planOne("restart"),
   ...onShapes(["large"], ...["stop", "start", "roll"].map(planOne)),
+  ...onShapes(["degraded"], planOne("roll")),
+  {
+    ...{ title: "plan roll --by-group", on: ["large", "degraded"], cli: `plan roll ${cluster} --by-group` },
+    grpc: ["MakePlan", { cluster, verb: "roll", options: { byGroup: true } }],
+  },
   planAll("stop", FLEETS),
   planAll("patch", ACTING),
+  ...listAdminRows(join(path, "../..")),
   ...VERBS,
 ];
-
-/** Makes the run and the job that rows read. */
-export async function prepareRows(site: Site, { name }: Shape): Promise<void> {
-  if (name === "large") await runVerb("restart")(site);
-  if (name !== "many") return;
-  // On a busy machine the agents may answer the first plans too late.
-  const start = () => site.root.call("StartOrder", { all: true, verb: "restart", ...BY });
-  await waitUntil("the start of a job", async () => (await start()).order !== null);
-  await awaitJob(site);
-}

@@ -1,11 +1,13 @@
 /** The sites that are measured, each at a usual size and at ten times that. */
 import { fileURLToPath } from "node:url";
 import { stringify } from "yaml";
+import type { ClusterNode } from "../../../shared/cluster/cluster.ts";
 import { loadDefinition } from "../../../shared/definition/load-definition.ts";
+import { Unseen } from "../../support/atscale-sight.ts";
 import { PLAYED_ATSCALE, type PlayedProduct } from "../acting-agents.ts";
 
 export interface Shape {
-  readonly name: "many" | "large" | "shared" | "history";
+  readonly name: "many" | "large" | "degraded" | "shared" | "history";
   /** The usual size, and what it counts. */
   readonly size: number;
   readonly unit: string;
@@ -19,12 +21,23 @@ const PRODUCTS = fileURLToPath(new URL("product", import.meta.url));
 
 const quorum = loadDefinition(`${PRODUCTS}/quorum/product.yaml`);
 const MAY_RUN = { ok: true, reason: "", argv: ["true"] };
+const ZONES = 3;
+const readNumber = ({ name }: ClusterNode): number => Number(name.split("-").at(-1));
 const PLAYED_QUORUM: PlayedProduct = {
   definition: quorum,
   folder: PRODUCTS,
-  readValues: (_cluster, _node, isUp) => ({
+  readValues: (_cluster, node, isUp) => ({
     "roll-call": { digest: quorum.digest, runner: "detached", actions: { stop: MAY_RUN, start: MAY_RUN } },
-    state: { status: isUp ? 200 : 404, body: "", reachable: "yes" },
+    state: { status: isUp ? 200 : 404, body: `${readNumber(node) % ZONES}`, reachable: "yes" },
+  }),
+};
+
+/** Every fifth node is unknown. */
+const PLAYED_DEGRADED: PlayedProduct = {
+  ...PLAYED_QUORUM,
+  readValues: (cluster, node, isUp) => ({
+    ...PLAYED_QUORUM.readValues(cluster, node, isUp),
+    ...(readNumber(node) % 5 === 4 && { state: new Unseen("no answer within 5 s") }),
   }),
 };
 
@@ -55,6 +68,10 @@ export const SHAPES: readonly Shape[] = [
   },
   {
     ...{ name: "large", size: 50, unit: "nodes in one cluster", product: PLAYED_QUORUM },
+    writeFiles: (size) => [writeClusterFile("quorum", size)],
+  },
+  {
+    ...{ name: "degraded", size: 50, unit: "nodes in one cluster, a fifth of them unknown", product: PLAYED_DEGRADED },
     writeFiles: (size) => [writeClusterFile("quorum", size)],
   },
   {

@@ -48,6 +48,13 @@ export async function waitUntil(what: string, holds: () => boolean | Promise<boo
   }
 }
 
+const waitForRest = ({ pid }: Daemon): Promise<void> =>
+  waitUntil("a controller at rest", async () => {
+    const beforeMs = readCpuMs([pid]);
+    await sleep(REST_MS);
+    return readCpuMs([pid]) - beforeMs < REST_MS / 20;
+  });
+
 export async function openSite({ name, product, writeFiles }: Shape, size: number): Promise<Site> {
   await using stack = new AsyncDisposableStack();
   const scene = stack.use(await natsScene());
@@ -79,14 +86,12 @@ export async function openSite({ name, product, writeFiles }: Shape, size: numbe
   await waitUntil("all clusters up", async () => {
     await sleep(REST_MS);
     const { epoch, clusters: shown } = await root.call("GetStatus", {});
-    return epoch > 0 && shown.filter(({ state }) => state === "up").length === clusters.length;
+    const isSeen = ({ state, nodes }: (typeof shown)[number]): boolean =>
+      name === "degraded" ? nodes.some((node) => node.state === "up") : state === "up";
+    return epoch > 0 && shown.filter(isSeen).length === clusters.length;
   });
   await root.call("Invite", { kind: "user", name: "bench", role: "admin", who: "root" });
-  await waitUntil("a controller at rest", async () => {
-    const beforeMs = readCpuMs([controller.pid]);
-    await sleep(REST_MS);
-    return readCpuMs([controller.pid]) - beforeMs < REST_MS / 20;
-  });
+  await waitForRest(controller);
   const login = await authority.issue("user/bench");
   const file = { path: join(folder, `${CLUSTER}.yaml`), text: files[0]?.text ?? "" };
   const owned = stack.move();

@@ -18,13 +18,12 @@ import type { PlannedPhase, PlanRequest, Refusal } from "../plan-types.ts";
 import { parseOverride } from "./overrides.ts";
 import {
   assume,
-  evaluateRequirement,
+  createGuardEvaluator,
+  type GuardEvaluator,
   isBrokenByStop,
-  isOrdinaryMember,
   isReachedByRun,
   listGoingTogether,
   neverHolds,
-  type RequirementResult,
 } from "./requirement.ts";
 
 /** The most nodes that advice to roll the other nodes may name. A longer list would hide the refusal. */
@@ -47,7 +46,7 @@ export function requirementRefusals(
     const { show } = request.definition.requirements[name] ?? {};
     return Boolean(undo) && (request.verb !== "roll" || phases.findIndex(({ until }) => until === show) < index);
   };
-  const verdicts = new Map<string, RequirementResult>();
+  const evaluators = new Map<string, GuardEvaluator>();
   const guardRefusals = phases.flatMap((phase, index) =>
     (phase.requires ?? [])
       .filter((name) => !isLeftToRun(request, phase, name))
@@ -57,7 +56,7 @@ export function requirementRefusals(
           phase,
           boundNodes,
           isRepair,
-          verdicts,
+          evaluators,
           nodesBack: [...returnPhases.values()].filter((end) => end < index).length,
           isBack: (node: string) => (returnPhases.get(node) ?? index) < index,
         };
@@ -132,8 +131,8 @@ interface GuardedStep {
   /** An earlier turn brings this node back, so its present state does not count. The run checks it before the command. */
   readonly isBack: (node: string) => boolean;
   readonly nodesBack: number;
-  /** The results for ordinary members, by requirement and `nodesBack`. Without them, each turn would walk the whole cluster. */
-  readonly verdicts: Map<string, RequirementResult>;
+  /** Steps that ask the same question share its evaluator. Otherwise each turn would walk the whole cluster. */
+  readonly evaluators: Map<string, GuardEvaluator>;
 }
 
 /** Refuses the plan if a gate can never open, so that this is known before anything is changed. */
@@ -156,7 +155,7 @@ function guardRefusal(
   snapshot: ClusterSnapshot,
   name: string,
   self: string,
-  { phase, boundNodes, isRepair, isBack, nodesBack, verdicts }: GuardedStep,
+  { phase, boundNodes, isRepair, isBack, nodesBack, evaluators }: GuardedStep,
 ): Refusal[] {
   const requirement = request.definition.requirements[name];
   if (!requirement) return [];
@@ -182,12 +181,13 @@ function guardRefusal(
   const evaluate = (node: string, condition: string): ConditionOnNode =>
     isBack(node) ? assume(requirement.enough === "none" ? "no" : "yes") : createEvaluator(snapshot)(node, condition);
   const together = listGoingTogether(requirement, phase);
+  const group = together.length > 1 ? together : [];
   const drained = listDrainedNodes(request);
-  const down = [...drained, ...together].filter((node) => node !== self);
-  const isShared = together.length <= 1 && isOrdinaryMember({ ...question, evaluate, down: drained }, requirement);
-  const key = `${name} ${nodesBack}`;
-  const verdict = (isShared && verdicts.get(key)) || evaluateRequirement({ ...question, evaluate, down }, requirement);
-  if (isShared) verdicts.set(key, verdict);
+  const key = JSON.stringify([name, nodesBack, group.length > 0 && phase.name, drained.includes(self) && self]);
+  const listDown = (): string[] => [...drained.filter((node) => node !== self), ...group];
+  const evaluator = evaluators.get(key) ?? createGuardEvaluator({ ...question, evaluate, down: listDown() }, requirement);
+  evaluators.set(key, evaluator);
+  const verdict = evaluator(self);
   if (verdict.holds === "yes") return [];
   return refuse(verdict.evidence, verdict.holds === "unknown");
 }

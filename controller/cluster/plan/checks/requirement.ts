@@ -35,6 +35,8 @@ export interface RequirementResult {
   readonly evidence: string;
   /** The part of `evidence` about the first node that speaks against the requirement. */
   readonly detail: string;
+  /** The first node that speaks against the requirement, and the first unknown one. `detail` names no other. */
+  readonly named: readonly string[];
   /** Nodes that need further observations before the result is known. */
   readonly unseen: readonly string[];
   /** Nodes that meet the condition. */
@@ -68,7 +70,8 @@ export function evaluateRequirement(question: RequirementInput, requirement: Req
   // Where one node decides, its own words say more than the count.
   const omitsCount = requirement.self === "only" || (shown.length === 1 && cause !== undefined);
   const evidence = [omitsCount ? "" : counted, detail].filter((part) => part !== "").join("; ");
-  return { holds, evidence, detail, unseen: tally.unknown, showing: tally.yes, members: shown.length, needed };
+  const named = [against, unknown].flatMap((one) => one?.node ?? []);
+  return { holds, evidence, detail, named, unseen: tally.unknown, showing: tally.yes, members: shown.length, needed };
 }
 
 /**
@@ -147,17 +150,30 @@ export function membersOf(
     .filter((node) => requirement.enough !== "all" || !question.waived?.includes(node.name));
 }
 
+export type GuardEvaluator = (self: string) => Pick<RequirementResult, "holds" | "evidence">;
+
 /**
- * Whether the node to be acted on is one of the members that are seen as the requirement wants them. `holds` and `evidence` are the same
- * for each such node, since neither names it.
+ * Evaluates a requirement for any node that is to be acted on, without walking the cluster for each. Nodes that are seen in the same state
+ * get the same result, unless the evidence would name them.
  */
-export function isOrdinaryMember(question: RequirementInput, requirement: RequirementDefinition): boolean {
-  const node = findNode(question.cluster, question.self ?? "");
-  if (!node || requirement.self === "only" || !isSelected(node, requirement.of, question.boundNodes)) return false;
-  if ([question.without, question.waived, question.down].some((names) => names?.includes(node.name))) return false;
-  return (
-    question.evaluate(node.name, requirement.show).verdict.holds === (requirement.enough === "none" ? "no" : "yes")
-  );
+export function createGuardEvaluator(
+  question: Omit<RequirementInput, "self">,
+  requirement: RequirementDefinition,
+): GuardEvaluator {
+  const evaluateFor = (self: string | null): RequirementResult =>
+    evaluateRequirement({ ...question, self }, requirement);
+  if (requirement.self === "only") return evaluateFor;
+  const special = new Set([...evaluateFor(null).named, ...question.without, ...(question.waived ?? [])]);
+  const results = new Map<Shows | "no-member", RequirementResult>();
+  return (self) => {
+    const node = findNode(question.cluster, self);
+    if (!node || special.has(self)) return evaluateFor(self);
+    const isMember = isSelected(node, requirement.of, question.boundNodes);
+    const state = isMember ? shows({ ...question, self: null }, requirement, node).shows : "no-member";
+    const result = results.get(state) ?? evaluateFor(self);
+    results.set(state, result);
+    return result;
+  };
 }
 
 function shows(

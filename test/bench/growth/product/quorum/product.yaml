@@ -44,7 +44,9 @@ procedures:
     phases: [{ phase: Start, do: start, mode: parallel, within: 5m, why: "all together" }]
   restart: { parts: [stop, start] }
   roll:
-    each: { on: all }
+    each:
+      on: all
+      groups: { role: member, by: state.body, title: zone, warns: "A third of the nodes is down at once." }
     phases:
       - { phase: Stop, do: stop, requires: [majority-left, others-up], within: 5m, why: "the others serve" }
       - { phase: Start, do: start, within: 5m, why: "the next one waits for it" }

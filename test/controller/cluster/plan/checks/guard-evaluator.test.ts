@@ -1,10 +1,10 @@
-/** A plan evaluates a guard once for all ordinary members, so their results must not differ. */
+/** A plan evaluates a guard once for all nodes in the same state, so their results must not differ. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   assume,
+  createGuardEvaluator,
   evaluateRequirement,
-  isOrdinaryMember,
 } from "../../../../../controller/cluster/plan/checks/requirement.ts";
 import type { RequirementDefinition } from "../../../../../shared/definition/schema.ts";
 import { atscale, clusterOf } from "../../../../support/atscale-sight.ts";
@@ -20,20 +20,18 @@ const cases = fc.record({
   ...{ without: some, down: some, waived: some },
 });
 
-test("a requirement holds or fails in the same words for every ordinary member", () => {
-  let compared = 0;
+test("a requirement holds or fails in the same words as if it were evaluated for each node", () => {
+  let shared = 0;
   const property = fc.property(cases, ({ of, enough, self, seen, without, down, waived }) => {
     const requirement = { of, enough, self, show: "up" } as RequirementDefinition;
     const evaluate = (node: string) => assume(seen[names.indexOf(node)] ?? "unknown", `as seen on ${node}`);
     const common = { cluster, definition: atscale, without, down, waived, relaxed: false, boundNodes: {}, evaluate };
-    const [first, ...others] = names
-      .map((name) => ({ ...common, self: name }))
-      .filter((question) => isOrdinaryMember(question, requirement))
-      .map((question) => evaluateRequirement(question, requirement))
-      .map(({ holds, evidence }) => ({ holds, evidence }));
-    for (const other of others) expect(other).toEqual(first);
-    compared += others.length;
+    const results = names.map(createGuardEvaluator(common, requirement));
+    const words = ({ holds, evidence }) => ({ holds, evidence });
+    const oneByOne = names.map((name) => evaluateRequirement({ ...common, self: name }, requirement));
+    expect(results.map(words)).toEqual(oneByOne.map(words));
+    shared += names.length - new Set(results).size;
   });
   fc.assert(property, { seed: 1, numRuns: 2_000 });
-  expect(compared).toBeGreaterThan(100);
+  expect(shared).toBeGreaterThan(100);
 });
