@@ -2,8 +2,7 @@
  * muster-agent: wiring only. Each subcommand loads only what it needs, because `sql` and `call` run while clients wait.
  */
 import { Option } from "commander";
-import type { AgentConfig } from "../shared/config/agent.ts";
-import type { LoadedConfig } from "../shared/config/load-config.ts";
+import type { LoadedAgentConfig } from "../shared/config/load-agent-config.ts";
 import { daemonCommand, guarded } from "../shared/daemon-command.ts";
 import { BUILD } from "../shared/version.ts";
 import type { SqlLogin, StatementOptions } from "./run-statement.ts";
@@ -12,7 +11,13 @@ const DEFAULT_CONFIG = "/etc/muster/agent.yaml";
 const NAME = "muster-agent";
 const ABOUT = "Muster's agent: runs the controller's commands on this host and reports what it sees.";
 
-const program = daemonCommand(NAME, ABOUT, DEFAULT_CONFIG).action(guarded(NAME, serve));
+const program = daemonCommand(NAME, ABOUT, DEFAULT_CONFIG)
+  .addOption(
+    new Option("--as <file>", "check --config together with the other files, as if it were installed there").implies({
+      check: true,
+    }),
+  )
+  .action(guarded(NAME, () => (program.opts<{ check?: true }>().check ? check() : serve())));
 program
   .command("accept-journal <id>")
   .description("follow another journal from now on: the controller's was replaced")
@@ -66,24 +71,42 @@ program
   .action(guarded(NAME, probe));
 await program.parseAsync();
 
+async function check(): Promise<void> {
+  const { config: candidate, as: target } = program.opts<{ config?: string; as?: string }>();
+  const { loadAgentConfig, loadCandidate } = await import("../shared/config/load-agent-config.ts");
+  const { checkConfig } = await import("../shared/config/check-installation.ts");
+  const { findMissingUsers } = await import("./host/missing-users.ts");
+  const loaded = target === undefined ? loadAgentConfig(candidate) : loadCandidate(candidate ?? target, target);
+  for (const warning of checkConfig(loaded, await findMissingUsers(loaded.config.tasks)))
+    console.error(`warning: ${warning}`);
+  console.log(`${loaded.file}: valid configuration`);
+}
+
 async function serve(): Promise<void> {
-  const loaded = await configuration();
-  const { config, file } = loaded;
   const { checkConfig, logMistakes } = await import("../shared/config/check-installation.ts");
-  if (program.opts<{ check?: true }>().check) {
-    const { findMissingUsers } = await import("./host/missing-users.ts");
-    for (const warning of checkConfig(loaded, await findMissingUsers(config.tasks)))
-      console.error(`warning: ${warning}`);
-    return console.log(`${file}: valid configuration`);
-  }
+  const { loadAgentConfig } = await import("../shared/config/load-agent-config.ts");
   const { createLogger } = await import("../shared/log.ts");
+  const { LiveConfig } = await import("./live-config.ts");
   const { runAgent } = await import("./run-agent.ts");
-  const log = createLogger(config.logLevel, { service: NAME, host: config.host });
+  const { config: file } = program.opts<{ config?: string }>();
+  const loaded = loadAgentConfig(file);
+  const live = new LiveConfig(loaded);
+  const log = createLogger(loaded.config.logLevel, { service: NAME, host: loaded.config.host });
   const stopping = new AbortController();
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, () => stopping.abort(new Error(signal)));
-  log.info({ file, version: BUILD }, "starting");
+  process.on("SIGHUP", () => {
+    try {
+      const next = loadAgentConfig(file);
+      checkConfig(next);
+      log.level = next.config.logLevel;
+      log.info({ files: next.sources, renewed: live.replace(next) }, "reloaded the configuration");
+    } catch (err) {
+      log.error({ err }, "the new configuration is invalid, so the old one stays in use");
+    }
+  });
+  log.info({ files: loaded.sources, version: BUILD }, "starting");
   logMistakes(loaded, log);
-  await runAgent(config, log, stopping.signal, (ready) => console.log(JSON.stringify({ ready: true, ...ready })), file);
+  await runAgent(live, log, stopping.signal, (ready) => console.log(JSON.stringify({ ready: true, ...ready })));
   log.info("stopped; running commands continue");
 }
 
@@ -137,8 +160,7 @@ async function probe(definition: string, node: string): Promise<void> {
   process.stdin.destroy();
 }
 
-async function configuration(): Promise<LoadedConfig<AgentConfig>> {
-  const { agentConfigSchema } = await import("../shared/config/agent.ts");
-  const { loadConfig } = await import("../shared/config/load-config.ts");
-  return loadConfig(agentConfigSchema, program.opts<{ config?: string }>().config, DEFAULT_CONFIG);
+async function configuration(): Promise<LoadedAgentConfig> {
+  const { loadAgentConfig } = await import("../shared/config/load-agent-config.ts");
+  return loadAgentConfig(program.opts<{ config?: string }>().config);
 }

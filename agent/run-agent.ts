@@ -39,7 +39,7 @@ import { addReloadAfterTasks } from "./commands/execution/reloading-runner.ts";
 import type { Runner } from "./commands/execution/runner.ts";
 import { processesInControlGroup, systemdRunner } from "./commands/execution/systemd-runner.ts";
 import { Fence } from "./commands/fence.ts";
-import { listControlUnits, loadPatching, type Patching } from "./commands/host-commands.ts";
+import { listControlUnits } from "./commands/host-commands.ts";
 import { ClosedRuns } from "./commands/ledger/closed-runs.ts";
 import { lockState, systemDisk } from "./commands/ledger/disk.ts";
 import { findLastIntent, Ledger } from "./commands/ledger/ledger.ts";
@@ -49,6 +49,7 @@ import { listTaskDigests } from "./commands/tasks.ts";
 import { UnitHolds } from "./commands/unit-holds.ts";
 import { systemAccounts } from "./host/accounts.ts";
 import { canSoftReboot, nameBoot } from "./host/boot-id.ts";
+import type { LiveConfig } from "./live-config.ts";
 import { IntrusiveJobs, JOB_ID_PREFIX } from "./probes/intrusive/intrusive-jobs.ts";
 import { JobFiles } from "./probes/intrusive/job-files.ts";
 import { killOrphanedProbes, recordedProbeGroups } from "./probes/leftover-probes.ts";
@@ -84,32 +85,33 @@ const NO_BOOT = {
 
 /** Returns after `signal`. Throws MusterError if the agent cannot start: state in use, plain text exposed, address taken. */
 export async function runAgent(
-  config: AgentConfig,
+  live: LiveConfig,
   log: Logger,
-  signal: AbortSignal,
+  stopping: AbortSignal,
   onReady: (ready: Ready) => void,
-  configFile: string | null = null,
 ): Promise<void> {
-  const patching = loadPatching(config, configFile);
-  const notifier = createNotifier({ log, signal });
-  await untilJoined(config, { log, notifier, signal });
-  while (!signal.aborted) {
+  const notifier = createNotifier({ log, signal: stopping });
+  while (!stopping.aborted) {
+    const { config } = live;
+    const signal = AbortSignal.any([stopping, live.outdated]);
+    await untilJoined(config, { log, notifier, signal });
+    if (signal.aborted) continue;
     const leaving = joinedAgain(config.state, log, signal);
-    await serveFleet(config, { log, notifier, signal: AbortSignal.any([signal, leaving]), onReady, patching });
+    await serveFleet(live, { log, notifier, signal: AbortSignal.any([signal, leaving]), onReady });
   }
   await notifier.stopping();
 }
 
 interface Serving {
-  readonly patching: Patching;
   readonly log: Logger;
   readonly notifier: Notifier;
   readonly signal: AbortSignal;
   readonly onReady: (ready: Ready) => void;
 }
 
-/** Everything that is open belongs to one fleet. */
-async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady, patching }: Serving): Promise<void> {
+/** Everything that is open belongs to one fleet and one configuration. */
+async function serveFleet(live: LiveConfig, { log, notifier, signal, onReady }: Serving): Promise<void> {
+  const { config, patching } = live;
   const outputs = `${config.state}/commands`;
   mkdirSync(outputs, { recursive: true, mode: 0o700 });
   const lock = await lockState(config.state);
@@ -272,11 +274,12 @@ async function serveFleet(config: AgentConfig, { log, notifier, signal, onReady,
     following: () => fence.followed ?? { journal: "", epoch: 0 },
     runs: () => commands.listRuns(),
     holds,
-    taskDigests: listTaskDigests(patching),
+    listTaskDigests: () => listTaskDigests(patching),
     inventory,
   });
   log.info({ address: served.address, runner: runner.name, room: ledger.room }, "ready");
   reporting.announce();
+  live.onTasks = () => reporting?.announce();
   const onChange = () => {
     keptDefinitions.keep();
     reporting?.announce();

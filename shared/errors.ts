@@ -109,7 +109,7 @@ const catalogue = {
   },
   "task-refused": {
     status: status.FAILED_PRECONDITION,
-    remedy: "Correct the task in agent.yaml, and restart that agent. A changed command needs a new plan.",
+    remedy: "Correct the task in agent.yaml or agent.d, and reload that agent. A changed command needs a new plan.",
   },
   "hold-failed": {
     status: status.FAILED_PRECONDITION,

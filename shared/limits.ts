@@ -87,6 +87,8 @@ export const LIMITS = {
   needs: 1000,
   /** A product definition or configuration. The longest definition has 36 KiB and 7,400 tokens. */
   document: { bytes: 512 * KIB, tokens: 100_000 },
+  /** Files in agent.d. A site has one for each tool or team that configures its hosts. */
+  dropIns: 100,
   /** A capture: raw output of all probes of a cluster, some MiB. Only the command line reads it. */
   capture: { bytes: 64 * MIB, tokens: 2_000_000 },
   /** Entries of a folder that `apply` or `check` reads. A large site has some hundred clusters. */

@@ -1,10 +1,10 @@
 /**
- * Resolves the commands that patch, reboot and power off this host, and loads its tasks. They come from agent.yaml alone, and have no defaults.
+ * Resolves the commands that patch, reboot and power off this host, and loads its tasks. They come from its configuration alone, and have no defaults.
  * An agent in a rehearsal must never run the configured ones.
  */
 
 import { existsSync, lstatSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { z } from "zod";
 import type { AgentConfig } from "../../shared/config/agent.ts";
 import {
@@ -70,7 +70,7 @@ function deriveDownload([program = "", verb, ...options]: readonly string[] = []
   return BUNDLED_SCRIPTS.includes(program) && verb === "upgrade" ? [program, "download", ...options] : undefined;
 }
 
-/** `file`: from which the configuration was just read. */
+/** `sources`: the files and folders from which the configuration was just read. */
 export function loadPatching(
   {
     patching,
@@ -79,7 +79,7 @@ export function loadPatching(
     observeOnly,
     tasks,
   }: Pick<AgentConfig, "tasks" | "patching" | "power" | "rehearsal" | "observeOnly">,
-  file: string | null,
+  sources: readonly string[],
 ): Patching {
   if (observeOnly) return { patchWithin: 0, rebootWithin: 0, observeOnly };
   if (rehearsal) {
@@ -105,7 +105,8 @@ export function loadPatching(
     };
   }
   // Checked once: a later chown says nothing about who wrote what was read.
-  const unsafeFile = file === null ? "the configuration is not from a file" : whyUnsafeForRoot(resolve(file));
+  const unsafeFile =
+    sources.length === 0 ? "the configuration is not from a file" : sources.map(whyUnsafeForRoot).find(Boolean);
   return {
     ...patching,
     download: patching.download ?? deriveDownload(patching.patch),

@@ -94,6 +94,7 @@ function interpretersOf(file: string): string[] {
 }
 
 function beginning(file: string): string {
+  if (lstatSync(file).isDirectory()) return "";
   const handle = openSync(file, "r");
   try {
     const buffer = Buffer.alloc(FIRST_LINE);

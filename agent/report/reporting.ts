@@ -76,7 +76,7 @@ export interface ReportingOptions {
   readonly following?: () => ControllerEpoch;
   readonly runs?: () => AgentBeat["runs"];
   readonly holds?: { list(): string[]; listBroken(): string[] } | null | undefined;
-  readonly taskDigests?: Record<string, string>;
+  readonly listTaskDigests?: () => Record<string, string>;
   readonly inventory?: { describe(): InventoryInput } | null;
   /** Null or left out on a host without systemd. */
   readonly watchUnits?: NodeWatchDependencies["watchUnits"];
@@ -191,7 +191,7 @@ export function createReporting(options: ReportingOptions): Reporting {
       runs: options.runs?.() ?? [],
       holds,
       brokenHolds: holds.length > 0 ? (options.holds?.listBroken() ?? []) : [],
-      tasks: { byAction: options.taskDigests ?? {} },
+      tasks: { byAction: options.listTaskDigests?.() ?? {} },
       address: options.address ?? "",
       nodes: nodes.all().map(({ cluster, node }) => `${cluster}/${node}`),
       degraded: degraded(),

@@ -1,10 +1,8 @@
 /** What `--check` finds beyond the schema, so that it is known before a daemon is upgraded or restarted. Changes nothing. */
 import { existsSync } from "node:fs";
-import { z } from "zod";
 import { readOptionValues, resolveOptions } from "../definition/options.ts";
 import type { Definition } from "../definition/schema.ts";
 import { oneOf } from "../document/nearest.ts";
-import { inspectDocument } from "../document/read.ts";
 import { InputError, type Problem } from "../errors.ts";
 import { Certificates } from "../identity/certificates.ts";
 import { LIMITS } from "../limits.ts";
@@ -46,20 +44,20 @@ export function logMistakes(loaded: LoadedConfig<unknown>, log: Logger): void {
 }
 
 function reviewSettings(
-  { config, file, text, lineOf, isInstalled }: LoadedConfig<unknown>,
+  { config, written, locate, isInstalled }: LoadedConfig<unknown>,
   ofHost: readonly Mistake[] = [],
 ): {
   refused: Problem[];
   warnings: string[];
 } {
-  const mistakes = [...findMistakes(config, inspectDocument(file, text, z.unknown()).raw), ...ofHost];
+  const mistakes = [...findMistakes(config, written), ...ofHost];
   // Configuration management checks a new file before it has installed the programs that the file names.
   const isRefused = ({ is }: Mistake): boolean => is === "wrong" || (is === "missing" && isInstalled);
   return {
     refused: mistakes
       .filter(isRefused)
       .slice(0, LIMITS.problems)
-      .map(({ path, message, fix }) => ({ file, line: lineOf(path), message, fix })),
+      .map(({ path, message, fix }) => ({ ...locate(path), message, fix })),
     warnings: mistakes.filter((one) => !isRefused(one)).map(({ message, fix }) => `${message}: ${fix}`),
   };
 }

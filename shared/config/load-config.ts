@@ -3,21 +3,34 @@
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import type { z } from "zod";
-import { allowSpellings, type ReadDocument, readDocument } from "../document/read.ts";
+import { z } from "zod";
+import { allowSpellings, inspectDocument, readDocument } from "../document/read.ts";
 import { readText } from "../document/read-text.ts";
+import type { Problem } from "../errors.ts";
 
-export interface LoadedConfig<T> extends Omit<ReadDocument<T>, "value"> {
+export interface LoadedConfig<T> {
   readonly config: T;
+  readonly file: string;
   /** It is the file that the service reads, and not one that may replace it. */
   readonly isInstalled: boolean;
+  /** The settings as plain data, without defaults. */
+  readonly written: unknown;
+  locate(path: readonly string[]): Pick<Problem, "file" | "line">;
 }
 
 export function loadConfig<T>(schema: z.ZodType<T>, explicit: string | undefined, fallback: string): LoadedConfig<T> {
-  const file = explicit ?? (existsSync(fallback) ? fallback : null);
-  const { value, ...document } =
-    file === null
+  const path = explicit ?? (existsSync(fallback) ? fallback : null);
+  const { value, file, text, lineOf } =
+    path === null
       ? readDocument("(defaults)", "{}", schema)
-      : readDocument(file, readText(file), allowSpellings(schema));
-  return { ...document, config: value, isInstalled: resolve(file ?? fallback) === fallback };
+      : readDocument(path, readText(path), allowSpellings(schema));
+  return {
+    config: value,
+    file,
+    isInstalled: resolve(path ?? fallback) === fallback,
+    get written() {
+      return inspectDocument(file, text, z.unknown()).raw;
+    },
+    locate: (key) => ({ file, line: lineOf(key) }),
+  };
 }

@@ -22,6 +22,7 @@ See also:
 `,
   "muster-agent": `Files:
   /etc/muster/agent.yaml       configuration; every option is in it, as a comment
+  /etc/muster/agent.d          more configuration, in files named *.yaml
   /etc/muster/products.d       product definitions of your own
   /var/lib/muster/agent        which commands were started, and what became of them
 

@@ -5,9 +5,9 @@
  *     node test/bench/agents.ts ADDRESSES_FILE CONFIG...
  */
 import { writeFileSync } from "node:fs";
+import { LiveConfig } from "../../agent/live-config.ts";
 import { runAgent } from "../../agent/run-agent.ts";
-import { agentConfigSchema } from "../../shared/config/agent.ts";
-import { loadConfig } from "../../shared/config/load-config.ts";
+import { loadAgentConfig } from "../../shared/config/load-agent-config.ts";
 import { createLogger } from "../../shared/log.ts";
 
 const [addressesFile = "", ...files] = process.argv.slice(2);
@@ -16,12 +16,12 @@ process.on("SIGTERM", () => stopping.abort());
 const addresses: Record<string, string> = {};
 const lives: Promise<void>[] = [];
 for (const file of files) {
-  const { config } = loadConfig(agentConfigSchema, file, file);
+  const { config, sources } = loadAgentConfig(file);
   const log = createLogger(config.logLevel, { service: "muster-agent", host: config.host });
   // One after the other, because each first creates 64 fsynced blocks in its ledger.
   await new Promise<void>((resolve, reject) => {
     lives.push(
-      runAgent(config, log, stopping.signal, ({ host, address }) => {
+      runAgent(new LiveConfig({ config, sources }), log, stopping.signal, ({ host, address }) => {
         addresses[host] = address;
         resolve();
       }).catch(reject),

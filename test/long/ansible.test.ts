@@ -1,14 +1,13 @@
 /** The Ansible collection installs and upgrades Muster on booted hosts. Judged by the hosts, and by what the controller hears of them. */
 import { mkdirSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { VERSION } from "../../shared/version.ts";
 import { muster } from "../lab/install-muster.ts";
 import { bootNodes, type Lab } from "../lab/lab.ts";
 import { describeOnRealHosts } from "../lab/on-real-hosts.ts";
 import { sshScript } from "../lab/ssh-script.ts";
-import { ansibleDesk, type Desk, whyNoAnsible } from "../support/ansible.ts";
+import { ansibleDesk, type Desk, runPlaybook, whyNoAnsible } from "../support/ansible.ts";
 import { CLONE, quickPackages, renumbered } from "../support/packages.ts";
 
 const NEWER = "99.0.0";
@@ -19,6 +18,8 @@ const VARIABLES = {
   muster_products: [join(CLONE, "shared/products/etcd")],
 };
 const BROKEN = "/etc/systemd/system/muster-agent.service.d/broken.conf";
+const DROP_IN = "/etc/muster/agent.d/site.yaml";
+const SOON = { timeout: 60_000 };
 const PATIENT = { timeout: 900_000 };
 
 const missing = whyNoAnsible();
@@ -68,6 +69,29 @@ describe.skipIf(missing)("with Ansible", () => {
       expect((await play("site", VERSION)).changed).toEqual([]);
     });
 
+    test("a setting that a site's drop-in has too is refused before it is installed", PATIENT, async () => {
+      await lab.write("n2", DROP_IN, "runner: systemd\n");
+      const before = await lab.run("n2", ["cat", "/etc/muster/agent.yaml"]);
+      const both = JSON.stringify({ muster_agent_config: { runner: "auto" } });
+      await expect(play("site", VERSION, "-e", both, "-l", "n2")).rejects.toThrow(`runner is also set in ${DROP_IN}:1`);
+      expect(await lab.run("n2", ["cat", "/etc/muster/agent.yaml"])).toBe(before);
+    });
+
+    test("systemctl reload fails for an invalid drop-in, and the agent goes on", PATIENT, async () => {
+      const readPid = () => lab.run("n2", ["systemctl", "show", "muster-agent", "-P", "MainPID"]);
+      const reload = async () => (await lab.exec("n2", ["systemctl", "reload", "muster-agent"])).exitCode;
+      const pid = await readPid();
+      await lab.write("n2", DROP_IN, "observeOnly: perhaps\n");
+      expect(await reload()).toBe(1);
+      await lab.write("n2", DROP_IN, "observeOnly: true\n");
+      expect(await reload()).toBe(0);
+      const readHosts = async () => JSON.parse((await muster(lab, "n1", "hosts -o json")).stdout).hosts;
+      await expect.poll(readHosts, SOON).toMatchObject([{ observeOnly: false }, { observeOnly: true }]);
+      expect(await readPid()).toBe(pid);
+      await lab.run("n2", ["rm", DROP_IN]);
+      expect(await reload()).toBe(0);
+    });
+
     test("an upgrade stops at the first host that does not come back, and goes on once it can", PATIENT, async () => {
       await lab.write("n1", BROKEN, "[Service]\nExecStart=\nExecStart=/bin/false\n");
       await expect(play("upgrade", NEWER, "-e", "muster_upgrade_within=4")).rejects.toThrow("n1 does not come back");
@@ -90,23 +114,3 @@ describe.skipIf(missing)("with Ansible", () => {
     });
   });
 });
-
-/** `changed`: "TASK: HOST" for each task that changed something, or would. */
-async function runPlaybook(desk: Desk, playbook: string, variables: object, more: readonly string[]) {
-  const args = [`muster.muster.${playbook}`, "-e", JSON.stringify(variables), ...more];
-  const env = {
-    ...desk.env,
-    ANSIBLE_SSH_EXECUTABLE: join(desk.folder, "ssh"),
-    ANSIBLE_SSH_TRANSFER_METHOD: "piped",
-    ANSIBLE_PIPELINING: "1",
-    ANSIBLE_REMOTE_USER: "root",
-    ANSIBLE_PYTHON_INTERPRETER: "/usr/bin/python3",
-  };
-  const { stdout, exitCode } = await execa("ansible-playbook", args, { env, reject: false });
-  if (exitCode !== 0 || stdout.includes("no hosts matched")) throw new Error(stdout);
-  const changed = stdout.split(/^(?=TASK |RUNNING HANDLER )/m).flatMap((part) => {
-    const [, task] = /\[(.*)\]/.exec(part) ?? [];
-    return [...part.matchAll(/^changed: \[(\w+)/gm)].map(([, host]) => `${task}: ${host}`);
-  });
-  return { output: stdout, changed: [...new Set(changed)].sort() };
-}

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { execaSync } from "execa";
+import { execa, execaSync } from "execa";
 
 export const COLLECTION = fileURLToPath(new URL("../../systemd/ansible", import.meta.url));
 
@@ -35,4 +35,24 @@ export function ansibleDesk(inventory: string): Desk {
     ANSIBLE_COLLECTIONS_PATH: folder,
   };
   return { folder, env, [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }) };
+}
+
+/** `changed`: "TASK: HOST" for each task that changed something, or would. */
+export async function runPlaybook(desk: Desk, playbook: string, variables: object, more: readonly string[]) {
+  const args = [`muster.muster.${playbook}`, "-e", JSON.stringify(variables), ...more];
+  const env = {
+    ...desk.env,
+    ANSIBLE_SSH_EXECUTABLE: join(desk.folder, "ssh"),
+    ANSIBLE_SSH_TRANSFER_METHOD: "piped",
+    ANSIBLE_PIPELINING: "1",
+    ANSIBLE_REMOTE_USER: "root",
+    ANSIBLE_PYTHON_INTERPRETER: "/usr/bin/python3",
+  };
+  const { stdout, exitCode } = await execa("ansible-playbook", args, { env, reject: false });
+  if (exitCode !== 0 || stdout.includes("no hosts matched")) throw new Error(stdout);
+  const changed = stdout.split(/^(?=TASK |RUNNING HANDLER )/m).flatMap((part) => {
+    const [, task] = /\[(.*)\]/.exec(part) ?? [];
+    return [...part.matchAll(/^changed: \[(\w+)/gm)].map(([, host]) => `${task}: ${host}`);
+  });
+  return { output: stdout, changed: [...new Set(changed)].sort() };
 }

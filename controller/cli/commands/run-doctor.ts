@@ -1,8 +1,8 @@
 /** Asks the controller for a diagnosis, and adds what only this host can see. Without a controller, that part is all there is. */
 
 import { existsSync, writeFileSync } from "node:fs";
-import { type AgentConfig, agentConfigSchema } from "../../../shared/config/agent.ts";
-import { type ControllerConfig, controllerConfigSchema } from "../../../shared/config/controller.ts";
+import { controllerConfigSchema } from "../../../shared/config/controller.ts";
+import { AGENT_CONFIG, loadAgentConfig } from "../../../shared/config/load-agent-config.ts";
 import { loadConfig } from "../../../shared/config/load-config.ts";
 import { InputError, MusterError } from "../../../shared/errors.ts";
 import { joinedFiles } from "../../../shared/identity/own-certificates.ts";
@@ -18,7 +18,6 @@ import { type CliContext, printResult } from "../context/cli-context.ts";
 import { EXIT } from "../context/exit-codes.ts";
 import { renderDiagnosis } from "../output/render-diagnosis.ts";
 
-const AGENT_CONFIG = "/etc/muster/agent.yaml";
 const NOTHING: InstallationFacts = { invalidFiles: [], nats: [], disks: [], certificates: [] };
 
 export async function runDoctor(
@@ -73,11 +72,7 @@ async function inspectThisHost(explicit: string | undefined, answered: string): 
     process.getuid?.() === 0 ? [CONTROLLER_CONFIG, AGENT_CONFIG].filter((file) => existsSync(file)) : [];
   const inspected = await attempt(() => {
     for (const file of explicit === undefined ? installed : [explicit]) {
-      const { config } = loadConfig<ControllerConfig | AgentConfig>(
-        file === AGENT_CONFIG ? agentConfigSchema : controllerConfigSchema,
-        file,
-        file,
-      );
+      const { config } = file === AGENT_CONFIG ? loadAgentConfig() : loadConfig(controllerConfigSchema, file, file);
       if ("name" in config && config.name === answered) break;
       // A daemon may be installed and never used.
       if (explicit || config.tls || existsSync(joinedFiles(config.state).cert)) return inspectInstallation(config);

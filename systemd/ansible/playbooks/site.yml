@@ -17,3 +17,6 @@
 
 - name: Give all the same product definitions
   ansible.builtin.import_playbook: products.yml
+
+- name: Apply the cluster files
+  ansible.builtin.import_playbook: clusters.yml

@@ -1,5 +1,6 @@
 # Muster agent. Nothing needs to be set: `muster-agent join` brings what this host must know of its fleet.
 # Every option is listed with its default. To set one, remove its "#".
+# Files named *.yaml in agent.d beside this one may set options too. After a change: systemctl reload muster-agent
 # Option lines start with "#" without a blank.
 
 # This host's name in cluster files, and for `muster host add`. Default: the host name.

@@ -28,9 +28,9 @@ adopt_kept_files() {
   done
 }
 
-# No package puts a file into these folders: they hold the site's own cluster files, definitions and keys.
+# No package puts a file into these folders: they hold the site's own drop-ins, cluster files, definitions and keys.
 after_purge() {
-  for own in /etc/muster/clusters /etc/muster/products.d /etc/muster/tls; do
+  for own in /etc/muster/agent.d /etc/muster/clusters /etc/muster/products.d /etc/muster/tls; do
     remove_empty "$own"
     if [ -e "$own" ]; then echo "Kept your files in $own. To delete them for good: rm -r $own"; fi
   done

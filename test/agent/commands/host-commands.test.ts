@@ -11,7 +11,7 @@ import { agentConfigSchema } from "../../../shared/config/agent.ts";
 const ROOTS_FILE = "/bin/sh";
 const patching = { reboot: ["/bin/true"] };
 const describeReboot = (config: object, file = ROOTS_FILE) =>
-  describeHostCommand(loadPatching(agentConfigSchema.parse(config), file), "reboot");
+  describeHostCommand(loadPatching(agentConfigSchema.parse(config), [file]), "reboot");
 
 test("a host reboots only by a command that it has configured with its full path", () => {
   expect(describeReboot({})).toMatchObject({ argv: [], problem: "agent.yaml does not set patching.reboot" });
@@ -40,7 +40,7 @@ test("an agent in a rehearsal ignores the configured commands", () => {
 test("a host has no power-off command unless it sets one, and never in a rehearsal", () => {
   const power = { powerOff: ["/bin/true"] };
   const describe = (config: object) =>
-    describeHostCommand(loadPatching(agentConfigSchema.parse(config), ROOTS_FILE), "power-off");
+    describeHostCommand(loadPatching(agentConfigSchema.parse(config), [ROOTS_FILE]), "power-off");
   expect(describe({ patching })).toMatchObject({ argv: [], problem: "agent.yaml does not set power.powerOff" });
   expect(describe({ power })).toMatchObject({ argv: ["/bin/true"], problem: "", withinMs: 300_000 });
   expect(describe({ power, rehearsal: {} }).argv).toEqual([]);
@@ -61,7 +61,7 @@ test.each([
   [["/usr/local/sbin/patch-apt", "upgrade"], []],
 ])("the download that follows from %s", (patch, download) => {
   const config = agentConfigSchema.parse({ patching: { patch } });
-  expect(describeHostCommand(loadPatching(config, null), "download").argv).toEqual(download);
+  expect(describeHostCommand(loadPatching(config, []), "download").argv).toEqual(download);
 });
 
 test.each([{ without: "curl;id" }, { without: "--all" }, { download: "a b" }])("a host command refuses %j", (given) => {

@@ -11,7 +11,7 @@ const run = ["/bin/true"];
 
 /** `file` stands for agent.yaml. */
 async function resolve(config: object, file = "/bin/sh", action = "task.change", given = {}) {
-  const patching = loadPatching(agentConfigSchema.parse(config), file);
+  const patching = loadPatching(agentConfigSchema.parse(config), [file]);
   const { digest } = await inspectTask(patching, action, "db");
   const node = { cluster: "db", node: "a", roles: ["leaf", "sql"] };
   return resolveTask({ id: `db.7/2/a/${action}/1`, node, action, parameters: { digest, ...given } } as never, patching);
@@ -67,7 +67,7 @@ test("a task is refused if its plan showed another command, or agent.yaml keeps 
 });
 
 test("a task is not told a name that a script could misread", async () => {
-  const patching = loadPatching(agentConfigSchema.parse({ tasks: { change: { run } } }), "/bin/sh");
+  const patching = loadPatching(agentConfigSchema.parse({ tasks: { change: { run } } }), ["/bin/sh"]);
   const { digest } = await inspectTask(patching, "task.change", "db");
   const node = { cluster: "db", node: "a", roles: ["leaf; true"] };
   const request = { id: "db.7/2/a/task.change/1", node, action: "task.change", parameters: { digest } };
@@ -75,7 +75,7 @@ test("a task is not told a name that a script could misread", async () => {
 });
 
 test("a plan learns that the task's user may not execute its program", async () => {
-  const patching = loadPatching(agentConfigSchema.parse({ tasks: { change: { run, user: "memsql" } } }), "/bin/sh");
+  const patching = loadPatching(agentConfigSchema.parse({ tasks: { change: { run, user: "memsql" } } }), ["/bin/sh"]);
   const task = await inspectTask(patching, "task.change", "db", async ({ user }, programs) => {
     return new Map(programs.map((program) => [program, `${user} may not run ${program}`]));
   });

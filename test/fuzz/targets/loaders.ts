@@ -18,6 +18,7 @@ import { readCluster } from "../../../shared/cluster/load-cluster.ts";
 import { missingKeys } from "../../../shared/cluster/missing-keys.ts";
 import { agentConfigSchema } from "../../../shared/config/agent.ts";
 import { logMistakes } from "../../../shared/config/check-installation.ts";
+import { loadAgentConfig } from "../../../shared/config/load-agent-config.ts";
 import { loadConfig } from "../../../shared/config/load-config.ts";
 import { readDefinition } from "../../../shared/definition/load-definition.ts";
 import { MusterError, tryOr } from "../../../shared/errors.ts";
@@ -58,6 +59,7 @@ export const loaders: Targets = {
     CONFIG,
     inFile((file) => loadConfig(agentConfigSchema, file, file)),
   ),
+  "shared/config/load-agent-config.ts": of(CONFIG, inFile(loadAgentConfig)),
   "shared/config/check-installation.ts": of(
     `${CONFIG}state: /absent\npatching:\n  patch: [/bin/true a, "&&", $b]\n  patchWithin: 1 h 30 min\n`,
     inFile((file) => logMistakes(loadConfig(agentConfigSchema, file, file), createLogger("silent", {}))),

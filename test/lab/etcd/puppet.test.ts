@@ -1,7 +1,7 @@
 /** Debian's Puppet installs and joins three hosts, with the manual's class and one token. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { REPOSITORY } from "../hosts.ts";
 import { installPart, untilPresent } from "../install-muster.ts";
 import { packagesOf } from "../muster-packages.ts";
@@ -15,12 +15,15 @@ const database = etcd(readVariant());
 const hosts = sharedCluster(database);
 const UNPACKED = join(REPOSITORY, ".tools/puppet/tree");
 const CLASS = /```puppet\n(.*?)```/s.exec(readFileSync(join(REPOSITORY, "docs/install.md"), "utf8"))?.[1];
+const DROP_IN = "/etc/muster/agent.d/site.yaml";
+const OWN_TASK = "tasks: { own-task: { run: [/bin/true] } }\n";
 const runShell = (host: string, script: string) => hosts.run(host, ["sh", "-ec", script], { deadlineMs: 300_000 });
 const onEach = <Result>(work: (host: string) => Promise<Result>) => Promise.all(database.nodes.map(work));
 
 test("the hosts join once the controller is back, and a second run changes nothing", { timeout: 900_000 }, async () => {
   const packages = await packagesOf(REPOSITORY);
-  await setFleetAside(hosts, database);
+  const { file } = await setFleetAside(hosts, database);
+  onTestFinished(async () => void (await onEach((host) => runShell(host, "rm -f /etc/muster/agent.d/*"))));
   await installPart(hosts, ADMIN, "controller", packages);
   await runShell(ADMIN, "systemctl start muster-nats muster-controller");
   const token = await runShell(
@@ -35,6 +38,8 @@ test("the hosts join once the controller is back, and a second run changes nothi
       host,
       `mkdir -p /etc/facter /etc/puppetlabs/facter; echo 'facts: { blocklist: [EC2, az_metadata, gce, cloud] }' | tee /etc/facter/facter.conf /etc/puppetlabs/facter/facter.conf`,
     );
+    await runShell(host, "mkdir -p /etc/muster/agent.d");
+    await hosts.write(host, DROP_IN, OWN_TASK);
     await hosts.write(
       host,
       "/root/site.pp",
@@ -55,6 +60,10 @@ test("the hosts join once the controller is back, and a second run changes nothi
   await untilPresent(hosts, ADMIN, database.nodes);
   const members = await runShell(ADMIN, "muster members -o json");
   expect(await onEach(applyManifest)).toEqual([0, 0, 0]);
+  expect(await onEach((host) => runShell(host, `cat ${DROP_IN}`))).toEqual(database.nodes.map(() => OWN_TASK.trim()));
+  await hosts.write(ADMIN, "/root/cluster.yaml", file);
+  await runShell(ADMIN, "muster apply -f /root/cluster.yaml");
+  expect(await runShell(ADMIN, "muster tasks")).toContain("own-task");
   await onEach((host) => runShell(host, "systemctl restart muster-agent"));
   expect(await runShell(ADMIN, "muster members -o json")).toBe(members);
   expect(await runShell(ADMIN, "muster token list")).toContain("3 of 3 hosts");

@@ -20,7 +20,7 @@ const SOON = { timeout: 2 * 60_000, interval: 2_000 };
 const STOP = "systemctl stop muster-agent muster-controller muster-nats || true";
 /** Keeps the agent's configuration, which has the pinned options. */
 const PURGE = `cp -aT /etc/muster /root/configuration; dpkg --purge muster-agent muster-controller muster muster-runtime
-rm -rf /etc/muster/clusters /etc/muster/products.d /etc/muster/tls
+rm -rf /etc/muster/agent.d /etc/muster/clusters /etc/muster/products.d /etc/muster/tls
 [ ! -e /root/configuration/agent.yaml ] || cp -aT /root/configuration /etc/muster`;
 /** Earlier tests add these keys to agent.yaml, and older agents refuse them. */
 const FORGET_NEWER_KEYS = `awk '/^[^ ]/ { drop = /^(tasks|patching):/ } !drop' /etc/muster/agent.yaml >/root/agent.yaml

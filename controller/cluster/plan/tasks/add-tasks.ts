@@ -181,7 +181,7 @@ function resolveTask(
       refuse(
         isForOthers ? FOR_OTHER_CLUSTERS : "task-unusable",
         `the ${nameTask(requested)} cannot run on ${listNames([...new Set(same.map(({ node }) => node.host))])}: ${problem}`,
-        `${having.length === 0 && isOnce ? "the host of one of its nodes has the task" : "that is corrected"}. After a change of agent.yaml, restart that agent; see muster docs tasks`,
+        `${having.length === 0 && isOnce ? "the host of one of its nodes has the task" : "that is corrected"}. After a change of agent.yaml or agent.d, reload that agent; see muster docs tasks`,
       ),
     );
   if (refused.length > 0) return { refused };

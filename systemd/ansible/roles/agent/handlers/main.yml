@@ -5,3 +5,9 @@
     state: restarted
   when: agent_started is not changed
   listen: Muster's packages changed
+
+- name: Reload the agent
+  ansible.builtin.systemd:
+    name: muster-agent
+    state: reloaded
+  when: agent_started is not changed

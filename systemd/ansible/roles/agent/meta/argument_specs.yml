@@ -8,6 +8,15 @@ argument_specs:
       muster_observe_only:
         type: bool
         description: Whether the agent only observes, and refuses whatever would change its host. It wins over muster_agent_config. Without it, the setting stays as configured.
+      muster_scripts:
+        type: dict
+        default: {}
+        description: The scripts of tasks. Maps a path on the host to a file on the machine that runs Ansible.
+      muster_password_files:
+        type: dict
+        default: {}
+        no_log: true
+        description: Maps a path on the host to the password that the file shall hold. Only root can read it.
       muster_packages:
         type: path
         description: Folder with the packages of one version, on the machine that runs Ansible. Without it, they come from the repositories that the host has.

@@ -5,9 +5,12 @@
   vars:
     common_packages: [muster-agent, muster-runtime]
 
+- name: Install the files that the configuration names
+  ansible.builtin.import_tasks: files.yml
+
 - name: Check the configuration, which a dry run would not do
   ansible.builtin.command:
-    cmd: muster-agent --check --config /dev/stdin
+    cmd: muster-agent --check --config /dev/stdin --as /etc/muster/agent.yaml
     stdin: "{{ lookup('ansible.builtin.template', 'agent.yaml.j2') }}"
     removes: /usr/bin/muster-agent
   changed_when: false
@@ -19,9 +22,9 @@
     src: agent.yaml.j2
     dest: /etc/muster/agent.yaml
     mode: "0644"
-    validate: muster-agent --check --config %s
+    validate: muster-agent --check --config %s --as /etc/muster/agent.yaml
   when: muster_agent_config is defined
-  notify: Restart the agent
+  notify: Reload the agent
 
 - name: Set whether the agent only observes
   ansible.builtin.lineinfile:
@@ -30,9 +33,9 @@
     line: "observeOnly: {{ muster_observe_only | bool | to_json }}"
     create: true
     mode: "0644"
-    validate: muster-agent --check --config %s
+    validate: muster-agent --check --config %s --as /etc/muster/agent.yaml
   when: muster_observe_only is defined and muster_agent_config is not defined
-  notify: Restart the agent
+  notify: Reload the agent
 
 # A dry run on a host without the package knows no unit: it would be started all the same.
 - name: Start the agent, now and at every boot

@@ -5,6 +5,10 @@ argument_specs:
       muster_controller_config:
         type: dict
         description: What /etc/muster/controller.yaml shall hold. Without it, the file stays as it is.
+      muster_clusters:
+        type: list
+        elements: path
+        description: Cluster files, or folders of them, on the machine that runs Ansible. The playbook clusters applies them.
       muster_replicate:
         type: bool
         description: Forms a NATS group of the controllers. By default true for three controllers whose configuration sets neither nats nor tls.
