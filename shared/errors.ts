@@ -249,7 +249,11 @@ const catalogue = {
   },
   "no-session": {
     status: status.UNAUTHENTICATED,
-    remedy: "Run `muster console` and open the link that it prints; programs use a client certificate.",
+    remedy: "Log in again: muster login, or muster console for a browser. A program needs a valid token or certificate.",
+  },
+  "provider-away": {
+    status: status.UNAVAILABLE,
+    remedy: "Try again. Open sessions, certificates and root on a controller's host work without the provider.",
   },
   "not-delivered": {
     status: status.UNAVAILABLE,

@@ -51,6 +51,10 @@ export const memberSubject = (fleet: string, kind: string, name: string, version
 /** Without those of an earlier fleet, whose authority was lost. */
 export const membersOf = (fleet: string) => `muster.member.${token(fleet)}.>`;
 export const ALL_MEMBERS = "muster.member.>";
+/** In place of a fleet's id, for its API tokens and people of single sign-on. Controllers of 0.6 do not read them. */
+export const loginsOf = (fleet: string): string => `${fleet}_logins`;
+/** A controller says when people and tokens have last called it. No stream stores it. */
+export const LAST_USE = "muster.last-use";
 
 /** One token of a subject. Host names often contain dots; `%` keeps the encoding reversible. */
 export function token(name: string): string {

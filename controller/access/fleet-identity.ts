@@ -5,8 +5,9 @@
 import { createPublicKey, generateKeyPairSync, hash, randomBytes, X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { OidcConfig } from "../../shared/config/oidc.ts";
 import { MusterError, tryOr } from "../../shared/errors.ts";
-import { keyFingerprint } from "../../shared/identity/caller.ts";
+import { keyFingerprint, TOKEN_NAME_PREFIX } from "../../shared/identity/caller.ts";
 import { type Identity, identityIn, identityUri } from "../../shared/identity/identity.ts";
 import { authorityHash, tokenText } from "../../shared/identity/join-token.ts";
 import { joinedFiles } from "../../shared/identity/own-certificates.ts";
@@ -16,9 +17,11 @@ import { replaceFileSync } from "../../shared/replace-file.ts";
 import { type AuditEntry, AuditQueue } from "./audit-queue.ts";
 import type { HostTokenRequest } from "./invitations.ts";
 import { formatTokenId, HostTokens, type Invitation, Invitations, type UnusedToken } from "./invitations.ts";
-import { MemberList } from "./member-list.ts";
+import { LastUse } from "./last-use.ts";
+import { type Login, Logins, nameActor } from "./logins.ts";
+import { type MemberList, openMemberList } from "./member-list.ts";
 import { admit, type By, isRoot, type Member, memberId, remove, rightsOfActor } from "./members.ts";
-import type { Role } from "./roles.ts";
+import { combineRights, mayAct, type Rights, type Role } from "../../shared/roles.ts";
 
 export interface Joining {
   readonly secret: string;
@@ -53,25 +56,46 @@ export class FleetIdentity {
   readonly members: MemberList;
   /** The certificate is there, and the list of members is not. */
   readonly listWasLost: boolean;
+  readonly logins: Logins;
+  readonly lastUse: LastUse;
   readonly audit: AuditQueue;
   readonly state: string;
   readonly #invitations: Invitations;
   readonly #hostTokens: HostTokens;
   readonly #vouchedFor: Identity | null;
 
-  /** `state`: the controller's state folder. `vouchedFor`: this controller, if an authority of the operator's own issues all certificates. */
-  constructor(state: string, vouchedFor: Identity | null = null, log?: Logger) {
+  /** `state`: the controller's state folder. `vouchedFor`: this controller, if an authority of the operator's own issues all certificates. `groups`: those of single sign-on. */
+  constructor(state: string, vouchedFor: Identity | null = null, log?: Logger, groups: OidcConfig["groups"] = {}) {
     this.state = state;
     this.#vouchedFor = vouchedFor;
     mkdirSync(join(state, "identity"), { recursive: true, mode: 0o700 });
     const list = join(state, "identity", "members.json");
     this.listWasLost = existsSync(joinedFiles(state).cert) && !existsSync(list);
-    this.members = new MemberList(list);
+    this.members = openMemberList(list);
     this.#invitations = new Invitations(join(state, "identity", "invitations"));
     this.#hostTokens = new HostTokens(join(state, "identity", "host-tokens"));
     this.audit = new AuditQueue(join(state, "identity", "audit"), log);
     // Also for changes that another controller made.
     this.members.onChange((changed) => this.#withdrawOutdated(changed));
+    this.logins = new Logins(join(state, "identity", "logins.json"), this.audit, groups);
+    this.logins.list.onChange((changed) => this.#withdrawOfFormerAdmins(changed));
+    this.lastUse = new LastUse(join(state, "identity", "last-use.json"));
+  }
+
+  /** Of whoever the journal or a token names. A certificate and a single sign-on with one name are one person. */
+  rightsOfActor = (who: string): Rights | null => {
+    const login = this.logins.findActor(who);
+    return combineRights([rightsOfActor(this.members.all, who), login ? this.logins.rightsOf(login) : null]);
+  };
+
+  /** The names under which the person behind `who` may act too. */
+  listNames = (who: string): string[] => [who, ...(this.logins.findActor(who)?.aliases ?? [])];
+
+  /** The API tokens, and the people's certificates that have an expiry. */
+  listExpiring() {
+    return [...this.members.all.values(), ...this.logins.all].flatMap(({ kind, name, role, clusters, untilMs, removed }) =>
+      (kind === "user" || kind === "token") && role && untilMs && !removed ? [{ kind, name, role, clusters, untilMs }] : [],
+    );
   }
 
   /** Makes authority and certificate of a new fleet, unless this controller has one. */
@@ -110,6 +134,8 @@ export class FleetIdentity {
 
   /** Returns the token. Needs neither NATS nor a leader. With an authority of the operator's own, the name belongs at once. */
   invite(about: Omit<Invitation, "untilMs">, nowMs: number): Invited {
+    if (about.kind === "user" && about.name.startsWith(TOKEN_NAME_PREFIX))
+      throw new MusterError("bad-input", `only the names of API tokens begin with ${TOKEN_NAME_PREFIX}`);
     this.#mustNotTakeName(about, nowMs);
     // A limited admin's token must not take the name first.
     const isOutranked = (token: UnusedToken): boolean =>
@@ -118,7 +144,8 @@ export class FleetIdentity {
     if (this.#vouchedFor) {
       const { kind, name, role, clusters, who } = about;
       const rights = role ? { role, clusters } : null;
-      this.members.merge([admit(this.members.all, { kind, name }, null, rights, { who, atMs: nowMs })]);
+      const member = admit(this.members.all, { kind, name }, null, rights, { who, atMs: nowMs });
+      this.members.merge([expiringAt(member, about.expiresMs)]);
       this.#record("invite", about, { who, atMs: nowMs });
       return { token: "", untilMs: 0, identity: identityUri({ fleet: this.#vouchedFor.fleet, kind, name }) };
     }
@@ -178,7 +205,7 @@ export class FleetIdentity {
     const isRepeated = invitation.count !== undefined && before !== undefined;
     if (!isRepeated)
       this.members.merge([
-        admit(this.members.all, identity, keyFingerprint(certificate), rights, { who, atMs: nowMs }),
+        expiringAt(admit(this.members.all, identity, keyFingerprint(certificate), rights, { who, atMs: nowMs }), invitation.expiresMs),
       ]);
     this.#record("join", invitation, { who: invitation.name, atMs: nowMs }, secret);
     return {
@@ -207,16 +234,18 @@ export class FleetIdentity {
     return removed;
   }
 
-  /** `clusters` undefined: the same as before. Throws MusterError("not-found"). */
-  setRole(name: string, role: Role, clusters: readonly string[] | null | undefined, by: By): Member {
+  /** `clusters` or `untilMs` undefined: the same as before. `untilMs` null: it never expires. Throws MusterError("not-found"). */
+  setRole(name: string, role: Role, clusters: readonly string[] | null | undefined, by: By, untilMs?: number | null): Member {
     const member = this.members.all.get(memberId({ kind: "user", name }));
     if (!member || member.removed)
       throw new MusterError(
         "not-found",
-        `no user ${name} belongs to this fleet: see muster members and muster token list`,
+        this.logins.find("sso", name)
+          ? `${name} uses single sign-on, and has the roles of their groups: see oidc.groups in controller.yaml`
+          : `no user ${name} belongs to this fleet: see muster members and muster token list`,
       );
     const rights = { role, clusters: clusters === undefined ? member.clusters : clusters };
-    const changed = admit(this.members.all, member, member.key, rights, by);
+    const changed = expiringAt(admit(this.members.all, member, member.key, rights, by), untilMs === undefined ? member.untilMs : untilMs);
     this.members.merge([changed]);
     this.#record("set-role", changed, by);
     return changed;
@@ -233,7 +262,7 @@ export class FleetIdentity {
     throw new MusterError("not-found", "this controller has no unused token with that id or name: muster token list");
   }
 
-  #isLimited = (who: string): boolean => (rightsOfActor(this.members.all, who)?.clusters ?? null) !== null;
+  #isLimited = (who: string): boolean => (this.rightsOfActor(who)?.clusters ?? null) !== null;
 
   /**
    * A token replaces the key and the role of its name, and inherits what the journal records under it. So an admin of some clusters may
@@ -242,7 +271,7 @@ export class FleetIdentity {
   #mustNotTakeName({ name, who }: Pick<Invitation, "name" | "who">, nowMs: number): void {
     if (!this.#isLimited(who)) return;
     const invited = this.#invitations.list(nowMs).filter((token) => token.who !== who);
-    const taken = [...this.members.all.values(), ...invited, ...ACTORS];
+    const taken = [...this.members.all.values(), ...this.logins.all, ...invited, ...ACTORS];
     if (!isRoot(name) && !taken.some((one) => foldName(one.name) === foldName(name))) return;
     throw new MusterError(
       "not-allowed",
@@ -261,6 +290,14 @@ export class FleetIdentity {
         (token) => memberId(token) === memberId(member) || (lostRights && token.who === member.name),
         member,
       );
+    }
+  }
+
+  #withdrawOfFormerAdmins(changed: readonly Login[]): void {
+    for (const login of changed.filter(({ kind }) => kind !== "ended-session")) {
+      const who = nameActor(login);
+      const rights = this.rightsOfActor(who);
+      if (!rights || !mayAct(rights, "admin", null)) this.#withdraw((token) => token.who === who, login);
     }
   }
 
@@ -303,6 +340,8 @@ export class FleetIdentity {
     return own.fleet;
   }
 }
+
+const expiringAt = (member: Member, untilMs: number | null | undefined): Member => (untilMs ? { ...member, untilMs } : member);
 
 /** Names that a reader would take for the same. */
 const foldName = (name: string): string => sanitize(name).normalize("NFKC").trim().toLowerCase();

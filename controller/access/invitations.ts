@@ -4,7 +4,7 @@ import { readDuration } from "../../shared/duration-text.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { IDENTITY_KINDS } from "../../shared/identity/identity.ts";
 import { OneTimeSecrets } from "./one-time-secrets.ts";
-import { ROLES } from "./roles.ts";
+import { ROLES } from "../../shared/roles.ts";
 
 /** Time to walk to the other terminal. */
 export const GOOD_FOR_MS = 15 * 60_000;
@@ -18,6 +18,8 @@ const schema = z.object({
   clusters: z.array(z.string()).readonly().nullable(),
   who: z.string(),
   untilMs: z.number(),
+  /** When the person's certificate expires. */
+  expiresMs: z.number().optional(),
   /** Nobody had the name when the token was made, so it must not replace a key. */
   isNew: z.boolean().optional(),
   /** Of a token for many hosts, whose `name` is a pattern: how many it admits, and the name and key of each that has used it. */

@@ -7,24 +7,24 @@ import { MusterError } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import { memberSubject, membersOf } from "../../shared/subjects.ts";
 import { JOURNAL_STREAM } from "../journal/streams.ts";
-import { type MemberList, memberSchema } from "./member-list.ts";
+import type { MemberList } from "./member-list.ts";
 import { type Member, memberId } from "./members.ts";
 
-export interface Exchanged {
-  readonly members: MemberList;
+export interface Exchanged<Entry extends Member<string>> {
+  readonly members: MemberList<Entry>;
   /** The id in all its certificates. */
   readonly fleet: string;
 }
 
 /** Reads and adds everything now, after each reconnect, and after each change. Rejects only if the first exchange fails. */
-export async function exchangeMembers(
+export async function exchangeMembers<Entry extends Member<string>>(
   bus: Bus,
-  { members, fleet }: Exchanged,
+  { members, fleet }: Exchanged<Entry>,
   log: Logger,
   signal: AbortSignal,
 ): Promise<void> {
   const all = { members, fleet };
-  const receive = ({ bytes }: BusMessage) => members.merge([decode(bytes)]);
+  const receive = ({ bytes }: BusMessage) => members.merge([decode(members, bytes)]);
   const again = () =>
     exchange(bus, all, log).catch((error: unknown) => {
       // After a reconnect, or with the next change.
@@ -36,12 +36,12 @@ export async function exchangeMembers(
   members.onChange((changed) => void Promise.all(changed.map((member) => add(bus, all, member))).catch(again));
 }
 
-async function exchange(bus: Bus, all: Exchanged, log: Logger): Promise<void> {
+async function exchange<Entry extends Member<string>>(bus: Bus, all: Exchanged<Entry>, log: Logger): Promise<void> {
   const { members, fleet } = all;
-  const stored: Member[] = [];
+  const stored: Entry[] = [];
   for await (const { bytes, subject } of bus.readAll(JOURNAL_STREAM, membersOf(fleet))) {
     try {
-      stored.push(decode(bytes));
+      stored.push(decode(members, bytes));
     } catch (error) {
       log.warn({ err: error, subject }, "ignored a member that cannot be read");
     }
@@ -52,12 +52,12 @@ async function exchange(bus: Bus, all: Exchanged, log: Logger): Promise<void> {
 }
 
 /** If another controller changed the same member at once, one of the two changes counts everywhere, with a version of its own. */
-async function add(bus: Bus, { members, fleet }: Exchanged, member: Member): Promise<void> {
+async function add<Entry extends Member<string>>(bus: Bus, { members, fleet }: Exchanged<Entry>, member: Entry): Promise<void> {
   const subject = memberSubject(fleet, member.kind, member.name, member.version);
   if ((await bus.create(subject, encode(member))) === "created") return;
   const stored = await bus.last(JOURNAL_STREAM, subject);
   if (!stored) return;
-  const other = decode(stored.bytes);
+  const other = decode(members, stored.bytes);
   if (JSON.stringify(other) === JSON.stringify(member)) return;
   members.merge([other]);
   const counts = members.all.get(memberId(member));
@@ -65,5 +65,5 @@ async function add(bus: Bus, { members, fleet }: Exchanged, member: Member): Pro
     members.merge([{ ...member, version: member.version + 1 }]);
 }
 
-const encode = (member: Member) => Buffer.from(JSON.stringify(member));
-const decode = (bytes: Uint8Array): Member => memberSchema.parse(JSON.parse(Buffer.from(bytes).toString("utf8")));
+const encode = (member: Member<string>) => Buffer.from(JSON.stringify(member));
+const decode = <Entry extends Member<string>>({ schema }: MemberList<Entry>, bytes: Uint8Array): Entry => schema.parse(JSON.parse(Buffer.from(bytes).toString("utf8")));

@@ -6,8 +6,8 @@ import { z } from "zod";
 import { MusterError } from "../../shared/errors.ts";
 import { IDENTITY_KINDS } from "../../shared/identity/identity.ts";
 import { replaceFileSync } from "../../shared/replace-file.ts";
-import { type Member, type Members, memberId, newer } from "./members.ts";
-import { ROLES } from "./roles.ts";
+import { type Member, memberId, newer } from "./members.ts";
+import { ROLES } from "../../shared/roles.ts";
 
 const fingerprint = z.string().regex(/^[0-9a-f]{64}$/);
 export const memberSchema = z.object({
@@ -21,33 +21,38 @@ export const memberSchema = z.object({
   version: z.int().min(1),
   who: z.string(),
   atMs: z.number(),
+  untilMs: z.number().optional(),
 });
-const fileSchema = z.object({ members: z.array(memberSchema) });
 
-export class MemberList {
+export class MemberList<Entry extends Member<string> = Member> {
+  readonly schema: z.ZodType<Entry>;
   readonly #file: string;
-  readonly #handlers = new Set<(changed: readonly Member[]) => void>();
-  #members: Members;
+  readonly #isObsolete: (entry: Entry) => boolean;
+  readonly #handlers = new Set<(changed: readonly Entry[]) => void>();
+  #members: ReadonlyMap<string, Entry>;
 
-  /** Throws MusterError if the file is damaged: an empty list would lock everybody out. */
-  constructor(file: string) {
+  /** Throws MusterError if the file is damaged: an empty list would lock everybody out. An obsolete entry is dropped at the next write. */
+  constructor(file: string, schema: z.ZodType<Entry>, isObsolete: (entry: Entry) => boolean = () => false) {
+    this.schema = schema;
     this.#file = file;
-    this.#members = read(file);
+    this.#isObsolete = isObsolete;
+    this.#members = read(file, schema);
   }
 
-  get all(): Members {
+  get all(): ReadonlyMap<string, Entry> {
     return this.#members;
   }
 
   /** Called with the members that changed, after they are on disk. */
-  onChange(handler: (changed: readonly Member[]) => void): void {
+  onChange(handler: (changed: readonly Entry[]) => void): void {
     this.#handlers.add(handler);
   }
 
   /** Takes what is newer than the list. Everything at once, because each write waits for the disk. */
-  merge(candidates: readonly Member[]): void {
-    const members = new Map(this.#members);
+  merge(candidates: readonly Entry[]): void {
+    const members = new Map(this.#members.entries().filter(([, entry]) => !this.#isObsolete(entry)));
     const changed = candidates.filter((candidate) => {
+      if (this.#isObsolete(candidate)) return false;
       const known = members.get(memberId(candidate));
       const counts = known ? newer(known, candidate) : candidate;
       if (known && (counts === known || JSON.stringify(counts) === JSON.stringify(known))) return false;
@@ -62,14 +67,16 @@ export class MemberList {
 
   /** Reads what another process on this host wrote, such as `muster host add --offline`. */
   reload(): void {
-    this.merge([...read(this.#file).values()]);
+    this.merge([...read(this.#file, this.schema).values()]);
   }
 }
 
-function read(file: string): Members {
+export const openMemberList = (file: string): MemberList => new MemberList<Member>(file, memberSchema);
+
+function read<Entry extends Member<string>>(file: string, schema: z.ZodType<Entry>): Map<string, Entry> {
   if (!existsSync(file)) return new Map();
   try {
-    const { members } = fileSchema.parse(JSON.parse(readFileSync(file, "utf8")));
+    const { members } = z.object({ members: z.array(schema) }).parse(JSON.parse(readFileSync(file, "utf8")));
     return new Map(members.map((member) => [memberId(member), member]));
   } catch (error) {
     throw new MusterError("bad-input", `${file} is damaged: restore it from a backup or another controller`, {

@@ -2,11 +2,12 @@
  * Who belongs to the fleet. Several controllers may change the list at the same time, also while they cannot reach each other: each name has a
  * version, and the higher one counts. Pure.
  */
+import { TOKEN_NAME_PREFIX } from "../../shared/identity/caller.ts";
 import type { Identity, IdentityKind } from "../../shared/identity/identity.ts";
-import type { Rights, Role } from "./roles.ts";
+import type { Rights, Role } from "../../shared/roles.ts";
 
-export interface Member {
-  readonly kind: IdentityKind;
+export interface Member<Kind extends string = IdentityKind> {
+  readonly kind: Kind;
   readonly name: string;
   /** SHA-256 of the public key that counts now. Null: any certificate of this name, which an authority of the operator's own issued. */
   readonly key: string | null;
@@ -21,11 +22,13 @@ export interface Member {
   readonly who: string;
   /** Milliseconds since 1970, for people. */
   readonly atMs: number;
+  /** When it expires, in milliseconds since 1970. Hosts and controllers never do. */
+  readonly untilMs?: number | undefined;
 }
 
 export type Members = ReadonlyMap<string, Member>;
 
-export const memberId = ({ kind, name }: Pick<Member, "kind" | "name">): string => `${kind}/${name}`;
+export const memberId = ({ kind, name }: Pick<Member<string>, "kind" | "name">): string => `${kind}/${name}`;
 
 /** Who changed it, and when. */
 export interface By {
@@ -33,13 +36,13 @@ export interface By {
   readonly atMs: number;
 }
 
-export function admit(
-  members: Members,
-  { kind, name }: Pick<Identity, "kind" | "name">,
+export function admit<Kind extends string>(
+  members: ReadonlyMap<string, Member<string>>,
+  { kind, name }: Pick<Member<Kind>, "kind" | "name">,
   key: string | null,
   rights: Rights | null,
   by: By,
-): Member {
+): Member<Kind> {
   const before = members.get(memberId({ kind, name }));
   return {
     kind,
@@ -55,15 +58,15 @@ export function admit(
   };
 }
 
-export function remove(member: Member, by: By): Member {
+export function remove<Entry extends Member<string>>(member: Entry, by: By): Entry {
   const revoked = revokedWith(member, null);
   return { ...member, key: null, revoked, removed: true, version: member.version + 1, who: by.who, atMs: by.atMs };
 }
 
 /** Of two versions of one member, the one that counts: the same on every controller, whichever it hears first. */
-export function newer(a: Member, b: Member): Member {
+export function newer<Entry extends Member<string>>(a: Entry, b: Entry): Entry {
   // Changes of a role on a controller that had not heard of a removal must not bring the key back.
-  const revokes = (one: Member, { key, revoked }: Member) =>
+  const revokes = (one: Entry, { key, revoked }: Entry) =>
     key !== null && one.revoked.includes(key) && !revoked.includes(key);
   if (revokes(a, b) !== revokes(b, a)) return revokes(a, b) ? a : b;
   if (a.version !== b.version) return a.version > b.version ? a : b;
@@ -87,13 +90,17 @@ export function rightsOf(members: Members, caller: Identity, key: string): Right
 }
 
 /** Of a person who does not call now. Null for everybody who does not belong, or not any more. */
-export function rightsOfPerson(members: Members, name: string): Rights | null {
+function rightsOfPerson(members: Members, name: string): Rights | null {
   const member = members.get(memberId({ kind: "user", name }));
   return member?.role && !member.removed ? { role: member.role, clusters: member.clusters } : null;
 }
 
 /** `root`, `root@db-admin` or `root for ann@db-admin`, as the journal names root on a controller's host. */
 export const isRoot = (who: string): boolean => /^root($|[@ ])/.test(who);
+
+/** The journal uses these names for those who are no people. */
+export const isReservedName = (name: string): boolean =>
+  isRoot(name.toLowerCase()) || name.toLowerCase() === "the ups" || name.startsWith(TOKEN_NAME_PREFIX);
 
 /** Of whoever the journal or a token names. A user may be called root too, and then has no more than that user's role. */
 export function rightsOfActor(members: Members, who: string): Rights | null {
@@ -105,7 +112,7 @@ export function rightsOfActor(members: Members, who: string): Rights | null {
 export const removedControllerKeys = (members: Members): string[] =>
   [...members.values()].filter(({ kind }) => kind === "controller").flatMap(({ revoked }) => revoked);
 
-const revokedWith = (before: Member | undefined, key: string | null): readonly string[] =>
+const revokedWith = (before: Member<string> | undefined, key: string | null): readonly string[] =>
   before?.key && before.key !== key ? [...before.revoked, before.key] : (before?.revoked ?? []);
 
 // NATS knows its users by names in their certificates. This one names the key, so that a removed key stays out even if its name joins again

@@ -6,13 +6,14 @@
 import { selectForChange } from "../../shared/cluster/labels.ts";
 import { MusterError, NotLeaderError } from "../../shared/errors.ts";
 import type { Admission } from "../../shared/grpc/admission.ts";
-import { type Caller, callerText, isPerson } from "../../shared/identity/caller.ts";
-import { type Identity, identityUri } from "../../shared/identity/identity.ts";
+import { type Bearer, type Caller, callerText, nameOf } from "../../shared/identity/caller.ts";
+import type { Identity } from "../../shared/identity/identity.ts";
 import { readVerb, takesHosts } from "../../shared/verbs.ts";
 import type { FleetMethod } from "../../shared/wire/fleet-client.ts";
 import type { PlanOptions } from "../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
-import { mayAct, type Rights, ROLES, type Role } from "../access/roles.ts";
+import { listClusters, mayAct, type Rights, ROLES, type Role } from "../../shared/roles.ts";
 import type { Approval } from "../cluster/approvals/approval.ts";
+import { isSamePerson } from "../cluster/approvals/second-person.ts";
 import { listRebootNeighbours } from "../cluster/plan/reboots.ts";
 import { listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
 import { type JobScope, listNeighbours, resolveScope } from "../store/jobs/scope.ts";
@@ -83,6 +84,7 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
   Invite: "admin",
   RemoveMember: "admin",
   SetRole: "admin",
+  CreateApiToken: "admin",
   ListTokens: "admin",
   WithdrawToken: "admin",
   RemoveCluster: "admin",
@@ -97,15 +99,39 @@ const ROLE_FOR: Readonly<Record<FleetMethod, Role>> = {
 export interface AccessRules {
   /** By a name in the journal, null for nobody. */
   readonly rightsNow: (name: string) => Rights | null;
+  /** By a name in the journal, all the names of the person behind it. */
+  readonly listNames?: ((name: string) => readonly string[]) | undefined;
   /** Returns null if this person does not belong to the fleet, or not any more. Null in a rehearsal, which keeps the names that callers give. */
   readonly rightsOf: ((person: Identity, key: string) => Rights | null) | null;
+  /** Returns null once the token or session has expired or was ended. */
+  readonly rightsOfBearer?: ((caller: Bearer) => Rights | null) | undefined;
+  /** When a person's certificate has expired, if it has. */
+  readonly findExpiry?: ((person: Identity) => number | undefined) | undefined;
 }
 
 /** Null for everybody who does not belong to the fleet, or not any more. */
-export function rightsOfCaller({ rightsOf }: AccessRules, caller: Caller): Rights | null {
+export function rightsOfCaller({ rightsOf, rightsOfBearer, findExpiry }: AccessRules, caller: Caller): Rights | null {
   if (caller.is === "local") return { role: "admin", clusters: null };
-  return caller.is === "certified" ? (rightsOf?.(caller.identity, caller.key) ?? null) : null;
+  if (caller.is === "bearer") return rightsOfBearer?.(caller) ?? null;
+  if (caller.is === "stranger" || findExpiry?.(caller.identity) !== undefined) return null;
+  return rightsOf?.(caller.identity, caller.key) ?? null;
 }
+
+function explainNoRights({ findExpiry }: AccessRules, caller: Caller): MusterError {
+  if (caller.is === "bearer") {
+    const ended = caller.kind === "token" ? "has expired or was withdrawn" : "is no longer logged in";
+    return new MusterError("no-session", `${callerText(caller)} ${ended}`);
+  }
+  const expiredMs = caller.is === "certified" ? findExpiry?.(caller.identity) : undefined;
+  if (expiredMs === undefined) return new MusterError("not-allowed", `${callerText(caller)} is not a user of this fleet`);
+  return new MusterError("not-allowed", `the certificate of ${callerText(caller)} expired at ${new Date(expiredMs).toISOString()}`);
+}
+
+const admitted = new WeakMap<object, { readonly caller: Caller; readonly rights: Rights | null }>();
+
+/** For the few handlers that answer about their caller. */
+export const findCaller = (request: object): { readonly caller: Caller; readonly rights: Rights | null } =>
+  admitted.get(request) ?? { caller: { is: "stranger" }, rights: null };
 
 type Orchestrator = Pick<
   OrchestratorApi,
@@ -116,11 +142,11 @@ type Orchestrator = Pick<
 export function fleetAdmission(orchestrator: Orchestrator | null, rules: AccessRules): Admission {
   return (method, caller, request) => {
     const approval = orchestrator && ANSWERS.has(method) ? approvalIn(orchestrator, request) : null;
-    resolveClusters(orchestrator, rightsOfCaller(rules, caller), request);
-    if (caller.is !== "local") mustHaveRole(orchestrator, rules, caller, method, request);
-    if (method === "OpenConsole") Object.assign(request, provenIdentity(caller));
-    if (method === "WhoAmI" || method === "Logout")
-      Object.assign(request, { user: isPerson(caller) ? caller.identity.name : "" });
+    const rights = rightsOfCaller(rules, caller);
+    resolveClusters(orchestrator, rights, request);
+    if (!rights) throw explainNoRights(rules, caller);
+    if (caller.is !== "local") mustHaveRole(orchestrator, rights, caller, method, request);
+    admitted.set(request, { caller, rights });
     if (rules.rightsOf === null) return;
     if ("who" in request) request.who = provenName(caller, String(request.who));
     mayGoWithout(caller, request);
@@ -128,7 +154,7 @@ export function fleetAdmission(orchestrator: Orchestrator | null, rules: AccessR
       mustProvePerson(
         caller,
         { who: approval.wants.who, clusters: listAffected(orchestrator, approval.wants) },
-        rules.rightsNow,
+        rules,
       );
   };
 }
@@ -139,7 +165,7 @@ export function fleetAdmission(orchestrator: Orchestrator | null, rules: AccessR
  */
 function resolveClusters(orchestrator: Orchestrator | null, rights: Rights | null, request: ClusterFields): void {
   const { selector, clusters, all } = request;
-  if ("visible" in request) request.visible = [...(rights?.clusters ?? [])];
+  if ("visible" in request) request.visible = [...((rights && listClusters(rights)) ?? [])];
   if (!selector || !clusters || !orchestrator || !rights) return;
   if (all || clusters.length > 0) throw new MusterError("bad-input", "give only one of selector, clusters and all");
   const known = orchestrator.clusters().map(({ cluster }) => cluster);
@@ -148,7 +174,7 @@ function resolveClusters(orchestrator: Orchestrator | null, rights: Rights | nul
 
 function mustHaveRole(
   orchestrator: Orchestrator | null,
-  rules: AccessRules,
+  rights: Rights,
   caller: Caller,
   method: string,
   request: ClusterFields,
@@ -157,8 +183,6 @@ function mustHaveRole(
   const least = ROLE_FOR[method as FleetMethod] ?? "viewer";
   // Whoever plans in order to start or approve learns before the plan that the role is too low.
   const needed = ROLES.findLast((role) => role === least || role === request.needsRole) ?? least;
-  const rights = rightsOfCaller(rules, caller);
-  if (!rights) throw new MusterError("not-allowed", `${callerText(caller)} is not a user of this fleet`);
   if (needed === "viewer") return;
   // Too low a role is refused also where the run or job is unknown.
   if (!mayAct({ ...rights, clusters: null }, needed, null))
@@ -174,14 +198,11 @@ const ANSWERS: ReadonlySet<string> = new Set<FleetMethod>(["Approve", "Decline"]
 
 /** Root may act for somebody, so that name is kept beside it. With a controller's certificate root calls from that controller's host. */
 function provenName(caller: Caller, claimed: string): string {
-  if (isPerson(caller)) return caller.identity.name;
+  const name = nameOf(caller);
+  if (name !== null) return name;
   // A session of the console was proven when it began.
   return /^root(@| for |$)/.test(claimed) ? claimed : claimed === "" ? "root" : `root for ${claimed}`;
 }
-
-/** A session of the console counts as this certificate. */
-const provenIdentity = (caller: Caller) =>
-  caller.is === "certified" ? { identity: identityUri(caller.identity), key: caller.key } : { identity: "", key: "" };
 
 function notAllowed(caller: Caller, { role, clusters }: Rights, needed: Role, cluster: string | null) {
   const where = clusters === null ? "" : ` for ${clusters.join(", ")}`;
@@ -280,25 +301,31 @@ function approvalIn(
 
 /** Root alone may start without the second person that a cluster needs. Throws MusterError("not-allowed"). */
 function mayGoWithout(caller: Caller, request: { readonly withoutApproval?: boolean }): void {
-  if (request.withoutApproval !== true || !isPerson(caller)) return;
+  if (request.withoutApproval !== true || nameOf(caller) === null) return;
   const message = `${callerText(caller)} is not root on a controller's host, and only root there may bypass an approval`;
   throw new MusterError("not-allowed", message);
 }
 
 /**
- * The approver must be a person by name, and whoever asked must still have the right to. `rightsNow`: see rightsOfActor.
+ * The approver must be a person by name, and whoever asked must still have the right to.
  * Throws MusterError("not-allowed").
  */
 function mustProvePerson(
   caller: Caller,
   { who, clusters }: Pick<Approval["wants"], "who" | "clusters">,
-  rightsNow: (name: string) => Rights | null,
+  { rightsNow, listNames = (name) => [name] }: AccessRules,
 ): void {
-  if (!isPerson(caller))
+  const approver = nameOf(caller);
+  if (caller.is === "bearer" && caller.kind === "token")
+    throw new MusterError("not-allowed", "a token is no person, so it cannot approve");
+  if (approver === null)
     throw new MusterError(
       "not-allowed",
       "root on a controller's host proves no name: approve with a login of your own (muster login), or start it with --without-approval",
     );
+  const isRequester = listNames(who).some((one) => listNames(approver).some((other) => isSamePerson(one, other)));
+  if (isRequester && !isSamePerson(who, approver))
+    throw new MusterError("own-approval", `${who}, who has asked for it, is a login of ${approver}, so somebody else must approve it`);
   const rights = rightsNow(who);
   if (!rights || !clusters.every((cluster) => mayAct(rights, "operator", cluster)))
     throw new MusterError("not-allowed", `${who}, who asked for it, is no operator of ${clusters.join(", ")} any more`);

@@ -10,7 +10,7 @@ import { loadSync, type PackageDefinition } from "@grpc/proto-loader";
 import { ReflectionService } from "@grpc/reflection";
 import { type Clock, systemClock } from "../../shared/clock.ts";
 import { MusterError } from "../../shared/errors.ts";
-import type { Admission } from "../../shared/grpc/admission.ts";
+import type { Admission, Authentication } from "../../shared/grpc/admission.ts";
 import { unary } from "../../shared/grpc/handlers.ts";
 import { reachedAt, type Served, serve } from "../../shared/grpc/server.ts";
 import type { HandlerLookup, Service } from "../../shared/grpc/service.ts";
@@ -25,16 +25,18 @@ import type { Diagnosis } from "../../shared/wire/generated/muster/controller/v1
 import type { JoiningHandlers } from "../../shared/wire/generated/muster/controller/v1/Joining.ts";
 import { JOINING_SERVICE, JoiningClient } from "../../shared/wire/joining-client.ts";
 import { PROTO_FOLDER } from "../../shared/wire/load-proto.ts";
+import { hasExpired } from "../access/expiry.ts";
 import type { FleetIdentity } from "../access/fleet-identity.ts";
-import { rightsOf, rightsOfActor } from "../access/members.ts";
-import type { Rights } from "../access/roles.ts";
+import { memberId, rightsOf } from "../access/members.ts";
+import type { Rights } from "../../shared/roles.ts";
 import type { Peers } from "../runtime/replication/peers.ts";
-import { fleetAdmission, rightsOfCaller } from "./access.ts";
+import { type AccessRules, fleetAdmission, rightsOfCaller } from "./access.ts";
 import { fleetHandlers } from "./fleet-service.ts";
 import { type ConsoleLink, consoleCalls, memberCalls } from "./handlers/member-handler.ts";
 import { createReplicationCalls } from "./handlers/replication-handler.ts";
 import { keepMutes } from "./health/mute-keeper.ts";
 import { type LocalCalls, localCalls } from "./local-calls.ts";
+import { createDeviceLogin, type DeviceLoginOptions } from "./logins/device-login.ts";
 import { getNodeTable } from "./nodes/node-table.ts";
 import type { OrchestratorApi } from "./orchestrator-api.ts";
 
@@ -56,6 +58,10 @@ export interface ApiOptions {
   readonly doctor?: { diagnose(request: DiagnoseRequest): Promise<Diagnosis> };
   /** Makes links to the web console. Left out where there is none. */
   readonly consoleLink?: ConsoleLink | undefined;
+  /** Left out where bearer tokens do not count. */
+  readonly authenticate?: Authentication | undefined;
+  /** Left out without single sign-on. */
+  readonly deviceLogin?: DeviceLoginOptions | undefined;
 }
 
 export interface Api {
@@ -74,7 +80,7 @@ export interface Api {
 
 /** Throws MusterError("plain-text-exposed") and bind errors. */
 export async function openApi(options: ApiOptions): Promise<Api> {
-  const { listen, socket, certificates, fleet, doctor, log, signal, clock = systemClock } = options;
+  const { listen, socket, certificates, fleet, doctor, log, signal, authenticate, clock = systemClock } = options;
   let address = listen;
   let begun: OrchestratorApi | null = null;
   let handlers = {
@@ -94,14 +100,7 @@ export async function openApi(options: ApiOptions): Promise<Api> {
     ...consoleCalls(options.consoleLink ?? null),
   } as unknown as UntypedServiceImplementation;
   let admitToFleet: Admission | null = null;
-  const rules = {
-    // An authority of the operator's own may serve several fleets.
-    rightsOf:
-      fleet &&
-      ((person, key) =>
-        person.fleet === certificates?.identity.fleet ? rightsOf(fleet.members.all, person, key) : null),
-    rightsNow: (name) => (fleet ? rightsOfActor(fleet.members.all, name) : null),
-  } satisfies Parameters<typeof fleetAdmission>[1];
+  const rules = createAccessRules(fleet, certificates, clock);
   const lookup: HandlerLookup = (method) => {
     const handler = handlers[method];
     if (handler) return handler;
@@ -117,10 +116,12 @@ export async function openApi(options: ApiOptions): Promise<Api> {
   const admit: Admission = (method, caller, request, service) => {
     if (service === JOINING_SERVICE) return;
     (admitToFleet ?? fleetAdmission(null, rules))(method, caller, request, service);
+    const member = caller.is === "bearer" ? caller : caller.is === "certified" && caller.identity;
+    if (member) fleet?.lastUse.record(memberId(member), clock.wall());
   };
   const services = [fleetService, ...reflectionServices(), ...(fleet ? [joiningService(fleet, options)] : [])];
   const serveAt = async (address: string): Promise<Served> => {
-    const served = await serve({ address, services, certificates, callers: "optional", admit, signal });
+    const served = await serve({ address, services, certificates, callers: "optional", admit, authenticate, signal });
     for (const name of ["", FLEET_SERVICE]) served.health.setStatus(name, "NOT_SERVING");
     const to = isSocket(address) ? "to root on this host" : "over TLS";
     log.info({ address: served.address }, `serves the Fleet API ${to}`);
@@ -146,6 +147,21 @@ export async function openApi(options: ApiOptions): Promise<Api> {
       handlers = { ...fleetHandlers(orchestrator, log, signal, clock), ...handlers };
       updates.push(...all.map(({ health }) => keepHealth(orchestrator, health, clock, signal)));
     },
+  };
+}
+
+function createAccessRules(fleet: FleetIdentity | null, certificates: Certificates | undefined, clock: Clock): AccessRules {
+  if (!fleet) return { rightsOf: null, rightsNow: () => null };
+  return {
+    // An authority of the operator's own may serve several fleets.
+    rightsOf: (person, key) => (person.fleet === certificates?.identity.fleet ? rightsOf(fleet.members.all, person, key) : null),
+    rightsOfBearer: (caller) => fleet.logins.rightsOfCaller(caller, clock.wall()),
+    findExpiry: (person) => {
+      const member = fleet.members.all.get(memberId(person));
+      return member && !member.removed && hasExpired(member, clock.wall()) ? member.untilMs : undefined;
+    },
+    rightsNow: fleet.rightsOfActor,
+    listNames: fleet.listNames,
   };
 }
 
@@ -214,14 +230,16 @@ interface JoiningOptions {
   readonly natsServers: readonly string[];
   readonly log: Logger;
   readonly clock?: Clock;
+  readonly deviceLogin?: DeviceLoginOptions | undefined;
 }
 
-/** Answers those who join with a token: the only calls without a certificate. */
+/** Answers those who join or log in: the only calls without a certificate or a bearer token. */
 export function joiningService(
   fleet: FleetIdentity,
-  { natsServers, peers, log, clock = systemClock }: JoiningOptions,
+  { natsServers, peers, log, deviceLogin, clock = systemClock }: JoiningOptions,
 ): Service {
   const handlers: JoiningHandlers = {
+    LogIn: createDeviceLogin(deviceLogin, () => peers?.listAddresses() ?? [], log),
     Join: unary(
       async ({ secret, kind, name, publicKey }) => {
         const known = IDENTITY_KINDS.find((one) => one === kind);

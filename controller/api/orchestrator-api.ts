@@ -11,6 +11,7 @@ import type { Needs } from "../cluster/related/needs.ts";
 import type { StopVerdict } from "../cluster/related/ok-to-stop.ts";
 import type { ListEntry, RunSearch, RunSummary } from "../cluster/run/earlier/summarize-run.ts";
 import type { OperatorRequest } from "../cluster/run/operator-request.ts";
+import type { Credential } from "../health/expiry-problems.ts";
 import type { HoldFault } from "../health/hold-problems.ts";
 import type { JobApi } from "../jobs/engine/job-api.ts";
 import type { JobKind } from "../jobs/engine/kind.ts";
@@ -83,6 +84,8 @@ export interface OrchestratorApi extends FleetReader, BackupSource {
   isRemovedCluster(name: string): boolean;
   /** Whether an admin has removed this host from the fleet. */
   isRemoved(host: string): boolean;
+  /** The API tokens, and the people's certificates that have an expiry. */
+  listExpiring(): readonly Credential[];
 
   /** Has its nodes probed again where the last check is some seconds old, and waits briefly for the answers. */
   refresh(cluster: string, isForced?: boolean): Promise<void>;

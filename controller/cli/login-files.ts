@@ -1,7 +1,7 @@
-/** Where `muster login` keeps who you are: controller, certificate and key, readable by you alone. */
-import { existsSync, readFileSync } from "node:fs";
+/** Where `muster login` keeps who you are: controller, certificate and key, or a session, readable by you alone. */
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { TCP_ENDPOINT } from "../../shared/config/endpoint.ts";
 import type { TlsConfig } from "../../shared/config/parts.ts";
 import { tryOr } from "../../shared/errors.ts";
@@ -20,6 +20,8 @@ export interface LoginFiles {
   readonly controllers: string;
   readonly controller: string;
   readonly tls: TlsConfig;
+  /** Of single sign-on. It leaves a certificate as it is, which works while the provider is down. */
+  readonly session: string;
 }
 
 export function loginFiles(env: Env): LoginFiles {
@@ -27,6 +29,7 @@ export function loginFiles(env: Env): LoginFiles {
   return {
     controllers: join(folder, "controllers"),
     controller: join(folder, "controller"),
+    session: join(folder, "session.json"),
     tls: {
       ca: join(folder, "authority.pem"),
       cert: join(folder, "certificate.pem"),
@@ -40,6 +43,39 @@ export function readLogin(env: Env): Login | null {
   const { controller, tls } = loginFiles(env);
   if (!existsSync(controller)) return null;
   return { controller: readFileSync(controller, "utf8").trim(), tls };
+}
+
+export interface StoredSession {
+  /** HOST:PORT */
+  readonly controller: string;
+  /** PEM of the fleet's authority. */
+  readonly authority: string;
+  /** Empty after a logout, which keeps the rest for the next login. */
+  readonly token: string;
+  readonly untilMs: number;
+}
+
+/** Null if this user has never used single sign-on. It may have ended. */
+export function readSession(env: Env): StoredSession | null {
+  const stored = tryOr(() => JSON.parse(readFileSync(loginFiles(env).session, "utf8")), null);
+  return [stored?.controller, stored?.authority, stored?.token].every((one) => typeof one === "string") ? stored : null;
+}
+
+export function writeSession(env: Env, { controller, authority, token, untilMs }: StoredSession): void {
+  const file = loginFiles(env).session;
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  replaceFileSync(file, JSON.stringify({ controller, authority, token, untilMs }));
+}
+
+/** The authority of an earlier login at this controller, or at another one of its fleet. */
+export function readKnownAuthority(env: Env, controller: string): string | undefined {
+  const isOfFleet = (known: string): boolean => {
+    const all = openAddressBook(env).read();
+    return known === controller || (all.includes(known) && all.includes(controller));
+  };
+  const [session, login] = [readSession(env), readLogin(env)];
+  if (session && isOfFleet(session.controller)) return session.authority;
+  return login && isOfFleet(login.controller) ? tryOr(() => readFileSync(login.tls.ca, "utf8"), undefined) : undefined;
 }
 
 /** The controllers that a login has heard of. */

@@ -52,6 +52,8 @@ export interface Session {
   readonly name: string;
   readonly role: string;
   readonly clusters: readonly string[];
+  /** Lower roles for further clusters. */
+  readonly others?: readonly { readonly role: string; readonly clusters: readonly string[] }[];
   readonly controller: string;
   readonly leads: boolean;
   /** Address of the leading controller; empty if it is this one, or unknown. */

@@ -123,6 +123,12 @@ export const PROBLEMS = {
     title: "hosts cannot reach NATS",
     meaning: "NATS listens on loopback only, so other hosts cannot report.",
   },
+  "login-expiring": {
+    severity: "warning",
+    afterMs: TWO_MINUTES,
+    title: "a token or certificate expires",
+    meaning: "An API token or a person's certificate expires within a week, or has expired in the last week.",
+  },
   "host-removed": {
     severity: "warning",
     afterMs: TWO_MINUTES,

@@ -12,6 +12,8 @@ import { Certificates } from "../../shared/identity/certificates.ts";
 import { natsOf } from "../../shared/identity/nats-servers.ts";
 import { ownCertificates } from "../../shared/identity/own-certificates.ts";
 import type { Logger } from "../../shared/log.ts";
+import { loginsOf } from "../../shared/subjects.ts";
+import { openLogins } from "../api/logins/open-logins.ts";
 import { FleetIdentity } from "../access/fleet-identity.ts";
 import { exchangeMembers } from "../access/member-exchange.ts";
 import { keepNatsUsers, knowsUser } from "../access/nats-users-file.ts";
@@ -44,14 +46,15 @@ export async function openFleet(
 ): Promise<OpenFleet> {
   const { signal } = stopping;
   const vouchedFor = config.tls ? new Certificates(config.tls).identity : null;
-  const fleet = config.rehearsal ? null : new FleetIdentity(config.state, vouchedFor, log);
+  const fleet = config.rehearsal ? null : new FleetIdentity(config.state, vouchedFor, log, config.oidc?.groups);
   await fleet?.create(config.name, systemClock.wall());
   const certificates = (fleet && ownCertificates(config.tls, config.state)) ?? undefined;
   const peers =
     fleet && certificates ? new Peers({ config, certificates, members: fleet.members, log, stopping }) : null;
   doctor.readRedundancy = peers?.describe;
   const socket = `unix:${config.socket}`;
-  const pages = webConsole(config, certificates, () => fleet?.members.all ?? new Map());
+  const ways = fleet && certificates ? openLogins(fleet, certificates, config.oidc, log, signal) : null;
+  const pages = webConsole(config, certificates, ways);
   const api = await openApi({
     listen: config.listen ?? (certificates ? ANYWHERE : socket),
     socket: certificates && socket,
@@ -63,10 +66,13 @@ export async function openFleet(
     log,
     signal,
     consoleLink: pages?.link,
+    authenticate: ways?.authenticate,
+    deviceLogin: ways?.singleSignOn && { singleSignOn: ways.singleSignOn, signer: ways.signer },
   });
   const http = pages && (await pages.open(api, log, signal));
   if (!fleet || !certificates) return { api, http, certificates, fleet: null, peers, share: async () => {} };
   void peers?.keepExchanging(api.reachedAt);
+  void fleet.lastUse.keepSaved(systemClock, log, signal);
   const { members } = fleet;
   const { file, pidFile } = config.natsUsers;
   // A controller that keeps its state elsewhere does not create the default folder.
@@ -85,6 +91,8 @@ export async function openFleet(
     share: async (bus) => {
       await exchangeMembers(bus, { members, fleet: certificates.identity.fleet }, log, signal);
       if (waits) await keepUsers();
+      await exchangeMembers(bus, { members: fleet.logins.list, fleet: loginsOf(certificates.identity.fleet) }, log, signal);
+      fleet.lastUse.share(bus, signal);
     },
   };
 }

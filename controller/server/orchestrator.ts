@@ -230,6 +230,7 @@ export class Orchestrator implements OrchestratorApi {
   listHoldFaults: OrchestratorApi["listHoldFaults"] = () => this.#parts.holds.listFaults();
   isRemovedCluster = (name: string): boolean => this.#parts.store.state.removed.has(name);
   releaseNodes = (host: string): void => releaseNodes(this.#parts, host);
+  listExpiring: OrchestratorApi["listExpiring"] = () => this.#dependencies.fleet?.listExpiring() ?? [];
   isRemoved = (name: string): boolean =>
     this.#dependencies.fleet?.members.all.get(memberId({ kind: "agent", name }))?.removed === true;
 

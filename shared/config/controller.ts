@@ -5,6 +5,7 @@ import { hostname } from "node:os";
 import { z } from "zod";
 import { TCP_ENDPOINT } from "./endpoint.ts";
 import { alertmanagerSchema, notificationsSchema } from "./notifications.ts";
+import { oidcSchema } from "./oidc.ts";
 import { endpointSchema, natsSchema, productsSchema, rehearsalSchema, tlsSchema } from "./parts.ts";
 import { powerSchema } from "./power.ts";
 import { siteChecksSchema } from "./site-checks.ts";
@@ -63,6 +64,8 @@ export const controllerConfigSchema = z.strictObject({
   alertmanager: alertmanagerSchema.optional(),
   /** By name: the checks that cluster files can require under `rollout`. */
   checks: siteChecksSchema.default({}),
+  /** Single sign-on by OpenID Connect. Default: none. */
+  oidc: oidcSchema.optional(),
   /** The UPS to watch, through NUT's upsd. Default: none. */
   ups: upsSchema.optional(),
   rehearsal: rehearsalSchema.optional(),

@@ -25,7 +25,7 @@ export interface Mistake extends Verdict {
 const COMMAND = /^(?:patching\.(?:download|hasUpdates|patch|rebootNeeded|reboot)|power\.powerOff)$/;
 const PROGRAM = /^power\.devices\..*(?<!\.options|\.secretFiles)\.agent$/;
 const FILE =
-  /^power\.devices\..*\.secretFiles\.[\w-]+$|^(?:nats\.|http\.|ups\.)?tls\.(?:ca|cert|key)$|^(?:notifications|alertmanager|ups)\..*File$/;
+  /^power\.devices\..*\.secretFiles\.[\w-]+$|^(?:nats\.|http\.|ups\.)?tls\.(?:ca|cert|key)$|^(?:notifications|alertmanager|ups|oidc)\..*File$|^oidc\.ca$/;
 const OWN_FILE = /^(?:socket|natsUsers\.(?:file|pidFile))$/;
 const FOLDER = /^(?:state|clusters|products\.\d+)$/;
 const ENDPOINT = /^(?:listen|http\.listen|agents\.addresses\..*|nats\.servers\.\d+)$/;

@@ -15,19 +15,24 @@ import { encodeAddresses, toServiceError } from "./status.ts";
  */
 export type Admission = (method: string, caller: Caller, request: object, service: string) => void;
 
+/** Tells who has sent a bearer token. Rejects with a MusterError, which never repeats the token. */
+export type Authentication = (token: string) => Promise<Caller>;
+
+/** The token in an Authorization header, or null if it has another scheme. */
+export const readBearerToken = (header: string): string | null => /^bearer +(\S+) *$/i.exec(header)?.[1] ?? null;
+
 type Call = ServerUnaryCall<object, unknown> | ServerWritableStream<object, unknown>;
 
-/** `local`: the calls come over a Unix socket that only root can open. */
+/** `local`: the calls come over a Unix socket that only root can open. `authenticate`: only where a token may replace a certificate. */
 export function guardHandlers(
   { name: service, definition, handlers, readmits, listAddresses }: Service,
   admit: Admission,
   local: boolean,
+  authenticate?: (token: string, peer: string) => Promise<Caller>,
 ): UntypedServiceImplementation {
   const lookup: HandlerLookup = typeof handlers === "function" ? handlers : (method) => handlers[method];
   const guarded = Object.keys(definition).map((method) => {
-    const admitAndAnswer = (call: Call, callback: unknown): void => {
-      if (call.request instanceof RefusedRequest) throw call.request.error;
-      const caller = local ? LOCAL : callerWith(call.getAuthContext().sslPeerCertificate);
+    const admitAndAnswer = (call: Call, callback: unknown, caller: Caller): void => {
       // A call that streams its requests has none yet.
       admit(method, caller, call.request ?? {}, service);
       const addresses = listAddresses?.() ?? [];
@@ -39,11 +44,23 @@ export function guardHandlers(
       (handler as (call: Call, callback?: unknown) => void)(call, callback);
     };
     const guard = (call: Call, callback?: (error: object) => void) => {
-      try {
-        admitAndAnswer(call, callback);
-      } catch (error) {
+      const refuse = (error: unknown): void => {
         if (callback) callback(toServiceError(error));
         else call.emit("error", toServiceError(error));
+      };
+      try {
+        if (call.request instanceof RefusedRequest) throw call.request.error;
+        const caller = local ? LOCAL : callerWith(call.getAuthContext().sslPeerCertificate);
+        const token = caller.is === "stranger" && readBearerToken(String(call.metadata.get("authorization")[0] ?? ""));
+        if (!token || !authenticate) return admitAndAnswer(call, callback, caller);
+        authenticate(token, call.getPeer())
+          .then((bearer) => {
+            // The handler of a stream would never learn that its caller has left meanwhile.
+            if (!call.cancelled) admitAndAnswer(call, callback, bearer);
+          })
+          .catch(refuse);
+      } catch (error) {
+        refuse(error);
       }
     };
     return [method, guard] as const;

@@ -1,7 +1,8 @@
 /**
  * Options for calls to a Muster daemon, and the conversion of its statuses back to errors of the catalogue.
  */
-import { ChannelCredentials, type ChannelOptions, type ServiceError, status } from "@grpc/grpc-js";
+import type { PeerCertificate } from "node:tls";
+import { CallCredentials, ChannelCredentials, type ChannelOptions, Metadata, type ServiceError, status } from "@grpc/grpc-js";
 import {
   type ErrorCode,
   InputError,
@@ -12,6 +13,7 @@ import {
   tryOr,
 } from "../errors.ts";
 import type { Certificates, Expected } from "../identity/certificates.ts";
+import { identityIn } from "../identity/identity.ts";
 import { CODE_KEY, LEADER_KEY, PROBLEMS_KEY } from "./status.ts";
 import { isSocket } from "./unix-socket.ts";
 
@@ -55,6 +57,30 @@ export function channel(address: string, secured: Secured | undefined): [string,
   if (!secured)
     throw new MusterError("no-certificate", `${address} can only be called with a certificate, and there is none`);
   return [address, secured.certificates.client(secured.expected), { ...OPTIONS, ...NO_NAME }];
+}
+
+/** Trusts any controller with a certificate of this authority, and shows none of its own. */
+export function trustControllers(authority: Buffer): ChannelCredentials {
+  const checkServerIdentity = (_: string, { subjectaltname }: PeerCertificate) =>
+    identityIn(subjectaltname)?.kind === "controller" ? undefined : new Error("the server is not a controller");
+  return ChannelCredentials.createSsl(authority, null, null, { checkServerIdentity });
+}
+
+/** With what a controller is called in place of a certificate. */
+export interface BearerLogin {
+  /** PEM of the fleet's authority. */
+  readonly authority: string;
+  readonly token: string;
+}
+
+/** Like `channel`, for a controller. */
+export function bearerChannel(address: string, { authority, token }: BearerLogin): ReturnType<typeof channel> {
+  const sendToken = CallCredentials.createFromMetadataGenerator((_, done) => {
+    const metadata = new Metadata();
+    metadata.set("authorization", `Bearer ${token}`);
+    done(null, metadata);
+  });
+  return [address, trustControllers(Buffer.from(authority)).compose(sendToken), { ...OPTIONS, ...NO_NAME }];
 }
 
 /** A daemon that shuts down cancels its open calls. */

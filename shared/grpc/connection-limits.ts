@@ -8,8 +8,12 @@ import { type TLSSocket, Server as TlsServer } from "node:tls";
 import type { Server } from "@grpc/grpc-js";
 import { LIMITS } from "../limits.ts";
 
-/** To be called once the server is bound. Callers without a certificate have a limit of their own, so they push out nobody who has one. */
-export function limitConnections(server: Server): void {
+/**
+ * To be called once the server is bound. Callers without a certificate have a limit of their own, so they push out nobody who has one.
+ * Returns the function that lets the connection of a peer, ADDRESS:PORT, count as one with a certificate.
+ */
+export function limitConnections(server: Server): (peer: string) => void {
+  const promotions = new Map<string, () => void>();
   const strangers = new ConnectionPool(LIMITS.strangers);
   const callers = new ConnectionPool(LIMITS.callers);
   for (const listener of listenersOf(server)) {
@@ -31,20 +35,36 @@ export function limitConnections(server: Server): void {
       const socket = session.socket as TLSSocket;
       const begun = shaking.get(peerOf(socket));
       if (begun) strangers.remove(begun);
-      const pool = socket.encrypted && !socket.authorized ? strangers : callers;
-      const connection = pool.add(() => session.destroy());
-      session.once("close", () => pool.remove(connection));
-      if (pool === callers)
-        session.on("stream", (stream) => {
-          connection.calls += 1;
-          stream.once("close", () => callers.ended(connection));
+      const peer = peerOf(socket);
+      let pool = socket.encrypted && !socket.authorized ? strangers : callers;
+      let connection = pool.add(() => session.destroy());
+      let calls = 0;
+      const promote = (): void => {
+        promotions.delete(peer);
+        strangers.remove(connection);
+        pool = callers;
+        connection = callers.add(connection.close, calls);
+      };
+      if (pool === strangers) promotions.set(peer, promote);
+      session.once("close", () => {
+        pool.remove(connection);
+        if (promotions.get(peer) === promote) promotions.delete(peer);
+      });
+      session.on("stream", (stream) => {
+        calls += 1;
+        if (pool === callers) connection.calls = calls;
+        stream.once("close", () => {
+          calls -= 1;
+          if (pool === callers) callers.ended(connection);
         });
+      });
     });
   }
+  return (peer) => promotions.get(peer)?.();
 }
 
 const peerOf = ({ remoteAddress, remotePort }: Pick<Socket, "remoteAddress" | "remotePort">) =>
-  `${remoteAddress} ${remotePort}`;
+  `${remoteAddress}:${remotePort}`;
 
 /** The library has no public way to them. */
 const listenersOf = (server: Server): Iterable<Http2Server> =>
@@ -78,8 +98,8 @@ export class ConnectionPool {
     this.#most = max;
   }
 
-  add(close: () => void): Connection {
-    const connection = { calls: 0, close };
+  add(close: () => void, calls = 0): Connection {
+    const connection = { calls, close };
     this.#open.add(connection);
     if (this.#open.size > this.#most) this.#closeOne();
     return connection;

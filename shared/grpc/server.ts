@@ -14,10 +14,11 @@ import {
   type UntypedServiceImplementation,
 } from "@grpc/grpc-js";
 import { MusterError } from "../errors.ts";
+import type { Caller } from "../identity/caller.ts";
 import type { Certificates } from "../identity/certificates.ts";
 import { LIMITS } from "../limits.ts";
 import { loadProto, serviceDefinition } from "../wire/load-proto.ts";
-import { type Admission, guardHandlers } from "./admission.ts";
+import { type Admission, type Authentication, guardHandlers } from "./admission.ts";
 import { boundService } from "./bound-service.ts";
 import { BUSY_TIMEOUT_MS, KEEPALIVE_TIME_MS } from "./channel.ts";
 import { limitConnections } from "./connection-limits.ts";
@@ -33,6 +34,8 @@ interface ServeOptions {
   readonly callers?: "certified" | "optional";
   /** Decides about each call before its handler runs. */
   readonly admit: Admission;
+  /** Only where a bearer token may replace a certificate. */
+  readonly authenticate?: Authentication | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -58,7 +61,7 @@ const OPTIONS: ServerOptions = {
 
 /** Throws MusterError("plain-text-exposed") for a TCP address without certificates, and errors of binding. */
 export async function serve(options: ServeOptions): Promise<Served> {
-  const { address, services, certificates, callers = "certified", admit, signal } = options;
+  const { address, services, certificates, callers = "certified", admit, authenticate, signal } = options;
   const local = isSocket(address);
   if (!local && !certificates)
     throw new MusterError("plain-text-exposed", `${address} would serve plain text: there is no certificate`);
@@ -69,14 +72,21 @@ export async function serve(options: ServeOptions): Promise<Served> {
     boundService(definition),
     guardHandlers({ name: NAME, ...health.service }, () => {}, local),
   );
+  const readToken =
+    authenticate &&
+    (async (token: string, peer: string): Promise<Caller> => {
+      const caller = await authenticate(token);
+      promoteConnection(peer);
+      return caller;
+    });
   for (const service of services) {
-    server.addService(boundService(service.definition), guardHandlers(service, admit, local));
+    server.addService(boundService(service.definition), guardHandlers(service, admit, local, readToken));
     health.setStatus(service.name, "SERVING");
   }
   const port = await (local
     ? bindSocket(server, address)
     : bindServer(server, address, certificates?.server(callers) ?? ServerCredentials.createInsecure()));
-  limitConnections(server);
+  const promoteConnection = limitConnections(server);
   const closed = new Promise<void>((resolve) => {
     const stop = () =>
       void shutDown(server)

@@ -5,7 +5,24 @@ import { createHash, X509Certificate } from "node:crypto";
 import type { PeerCertificate } from "node:tls";
 import { type Identity, identityIn } from "./identity.ts";
 
+/** The caller has sent a token that the controller has verified. Whether it still counts is looked up at each call. */
+export interface Bearer {
+  readonly is: "bearer";
+  /** An API token, or a person of single sign-on. */
+  readonly kind: "token" | "sso";
+  readonly name: string;
+  /** Changes when an admin withdraws the token, or ends the person's sessions. */
+  readonly key: string;
+  /** Milliseconds since 1970. */
+  readonly untilMs: number;
+  /** The id of a session. */
+  readonly session?: string | undefined;
+  /** Of the provider's own token. A session has the groups that the provider has told last. */
+  readonly groups?: readonly string[] | undefined;
+}
+
 export type Caller =
+  | Bearer
   /** Over a Unix socket that only root and the daemon's own user can open. */
   | { readonly is: "local" }
   /** The caller owns the key of a certificate that the fleet's authority signed. */
@@ -37,9 +54,14 @@ export function keyFingerprint(certificate: Buffer | string): string {
   return createHash("sha256").update(key).digest("hex");
 }
 
-/** A person with a certificate of their own; root on a controller's host is none. */
-export const isPerson = (caller: Caller): caller is Extract<Caller, { is: "certified" }> =>
-  caller.is === "certified" && caller.identity.kind === "user";
+/** Begins the name of an API token in the journal. */
+export const TOKEN_NAME_PREFIX = "token:";
+
+/** The name that the journal records for a person or a token. Null for root on a controller's host, a host and a stranger. */
+export function nameOf(caller: Caller): string | null {
+  if (caller.is === "bearer") return caller.kind === "token" ? `${TOKEN_NAME_PREFIX}${caller.name}` : caller.name;
+  return caller.is === "certified" && caller.identity.kind === "user" ? caller.identity.name : null;
+}
 
 /** For logs and errors. */
 export function callerText(caller: Caller): string {
@@ -48,6 +70,8 @@ export function callerText(caller: Caller): string {
       return "root on this host";
     case "certified":
       return `${caller.identity.kind} ${caller.identity.name}`;
+    case "bearer":
+      return `${caller.kind === "token" ? "token" : "user"} ${caller.name}`;
     case "stranger":
       return "a caller without a valid certificate";
   }

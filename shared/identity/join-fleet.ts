@@ -6,17 +6,16 @@ import { createPublicKey, generateKeyPairSync, X509Certificate } from "node:cryp
 import { accessSync, constants, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { connect, type PeerCertificate } from "node:tls";
-import { ChannelCredentials } from "@grpc/grpc-js";
 import { ENDPOINT } from "../config/endpoint.ts";
 import type { TlsConfig } from "../config/parts.ts";
 import { MusterError } from "../errors.ts";
-import { DIRECT, fromServiceError } from "../grpc/channel.ts";
+import { DIRECT, fromServiceError, trustControllers } from "../grpc/channel.ts";
 import { isSocket } from "../grpc/unix-socket.ts";
 import { replaceFileSync } from "../replace-file.ts";
 import { describeError } from "../text.ts";
 import type { JoinResponse } from "../wire/generated/muster/controller/v1/JoinResponse.ts";
 import { JoiningClient } from "../wire/joining-client.ts";
-import { type Identity, identityIn } from "./identity.ts";
+import type { Identity } from "./identity.ts";
 import { authorityHash, parseToken } from "./join-token.ts";
 
 const CONNECT_WITHIN_MS = 10_000;
@@ -95,7 +94,7 @@ function makeWritable(folder: string): void {
 }
 
 /** Whatever the server shows: unverified until its hash is compared. */
-function presentedAuthority(controller: string): Promise<X509Certificate> {
+export function presentedAuthority(controller: string): Promise<X509Certificate> {
   const { host, port } = hostAndPort(controller);
   return new Promise((resolve, reject) => {
     const unavailable = (why: string) =>
@@ -118,18 +117,15 @@ function issuerOf(certificate: PeerCertificate & { issuerCertificate?: PeerCerti
   return issuer?.raw ? new X509Certificate(issuer.raw) : null;
 }
 
+export const openJoining = (controller: string, authority: Buffer): InstanceType<typeof JoiningClient> =>
+  new JoiningClient(controller, trustControllers(authority), { ...DIRECT, "grpc.ssl_target_name_override": "muster.invalid" });
+
 function callJoin(
   controller: string,
   authority: Buffer,
   request: { secret: string; kind: string; name: string; publicKey: Buffer },
 ): Promise<JoinResponse> {
-  const checkServerIdentity = (_: string, { subjectaltname }: PeerCertificate) =>
-    identityIn(subjectaltname)?.kind === "controller" ? undefined : new Error("the server is not a controller");
-  const credentials = ChannelCredentials.createSsl(authority, null, null, { checkServerIdentity });
-  const client = new JoiningClient(controller, credentials, {
-    ...DIRECT,
-    "grpc.ssl_target_name_override": "muster.invalid",
-  });
+  const client = openJoining(controller, authority);
   return new Promise<JoinResponse>((resolve, reject) => {
     client.join(request, { deadline: Date.now() + JOIN_WITHIN_MS }, (error, response) =>
       response ? resolve(response) : reject(fromServiceError(error, "controller-away")),

@@ -128,6 +128,7 @@ export function openApi(version: string): Schema {
       ),
       securitySchemes: {
         certificate: { type: "mutualTLS", description: "A client certificate of the fleet, from `muster login`." },
+        token: { type: "http", scheme: "bearer", description: "From `muster token add`, or a JWT of the OpenID Connect provider." },
         session: { type: "apiKey", in: "cookie", name: "__Host-muster", description: "From POST /v1/session." },
       },
     },
@@ -161,7 +162,7 @@ function operation(route: Route, answerOf: (route: Route) => Schema, refer: (nam
   return {
     operationId: route.name ?? route.rpc?.replace(/^./, (first) => first.toLowerCase()),
     summary: says,
-    security: open ? [] : [{ certificate: [] }, { session: [] }],
+    security: open ? [] : [{ certificate: [] }, { token: [] }, { session: [] }],
     ...(parameters.length > 0 ? { parameters } : {}),
     ...(body
       ? {

@@ -12,7 +12,7 @@ import { fileURLToPath } from "node:url";
 import { expect, vi } from "vitest";
 import { authorityKeyFile, FleetIdentity } from "../../controller/access/fleet-identity.ts";
 import { natsUsers } from "../../controller/access/nats-users-file.ts";
-import type { Rights } from "../../controller/access/roles.ts";
+import type { Rights } from "../../shared/roles.ts";
 import { type FleetSession, openSession } from "../../controller/cli/client/session.ts";
 import { type Daemon, startDaemon } from "../../controller/rehearsal/daemon.ts";
 import { findNatsServer } from "../../controller/rehearsal/find-nats-server.ts";

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { Agent, request as httpsRequest } from "node:https";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { FleetIdentity } from "../../controller/access/fleet-identity.ts";
-import { ROLES } from "../../controller/access/roles.ts";
+import { ROLES } from "../../shared/roles.ts";
 import { openApi } from "../../controller/api/api-server.ts";
 import { type HttpServer, openHttp } from "../../controller/api/http/http-server.ts";
 import { sessionRoutes } from "../../controller/api/http/routes/session-routes.ts";

@@ -3,16 +3,20 @@ import { formatSteering } from "../../../shared/advice/format-request.ts";
 import type { Clock } from "../../../shared/clock.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
+import { type Caller, nameOf, TOKEN_NAME_PREFIX } from "../../../shared/identity/caller.ts";
 import { IDENTITY_KINDS, type IdentityKind } from "../../../shared/identity/identity.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import type { MemberInput as MemberMessage } from "../../../shared/wire/generated/muster/controller/v1/Member.ts";
 import type { TokenInput } from "../../../shared/wire/generated/muster/controller/v1/Token.ts";
 import type { FleetIdentity } from "../../access/fleet-identity.ts";
 import { formatTokenId, type UnusedToken } from "../../access/invitations.ts";
-import { type Member, type Members, rightsOfActor, rightsOfPerson } from "../../access/members.ts";
-import { mayAct, type Rights, ROLES, type Role } from "../../access/roles.ts";
+import { readExpiry } from "../../access/expiry.ts";
+import { type Login, nameActor } from "../../access/logins.ts";
+import { type By, type Member, memberId } from "../../access/members.ts";
+import { encodeRights, mayAct, ROLES, type Role } from "../../../shared/roles.ts";
 import { type Backing, findLostRights } from "../../cluster/approvals/lost-rights.ts";
 import { createBackup } from "../../runtime/backup/backup-file.ts";
+import { findCaller } from "../access.ts";
 import { leading, requireFields } from "../context.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 
@@ -28,6 +32,7 @@ export function memberCalls(
   | "Invite"
   | "RemoveMember"
   | "SetRole"
+  | "CreateApiToken"
   | "ListTokens"
   | "WithdrawToken"
   | "WhoAmI"
@@ -39,21 +44,40 @@ export function memberCalls(
     throw new MusterError("not-allowed", "a rehearsal has no members: everything runs as you");
   };
   const quiet = () => {};
-  const withWarnings = (member: Member): MemberMessage => ({
-    ...memberMessage(member),
+  const withWarnings = (member: Member | Login): MemberMessage => ({
+    ...encodeMember(mustHave(), member),
     warnings:
       member.kind === "agent"
         ? warnOfClusters(getOrchestrator(), member.name)
-        : member.kind === "user"
-          ? warnOfWork(getOrchestrator(), mustHave().members.all, member.name)
-          : [],
+        : member.kind === "controller"
+          ? []
+          : [...warnOfWork(getOrchestrator(), mustHave(), nameActor(member)), ...warnOfLogins(mustHave(), member)],
   });
+  const by = (who: string): By => ({ who, atMs: clock.wall() });
+  /** A person may have a certificate and use single sign-on too. */
+  const removeUser = (name: string, who: string): Member | Login => {
+    const { logins } = mustHave();
+    const login = logins.find("sso", name);
+    const removed = login && logins.remove(login, by(who));
+    try {
+      const member = mustHave().remove("user", name, who, clock.wall());
+      return removed ?? member;
+    } catch (error) {
+      if (removed && error instanceof MusterError && error.code === "not-found") return removed;
+      throw error;
+    }
+  };
+  const listApiTokens = (): Login[] => mustHave().logins.all.filter(({ kind, removed }) => kind === "token" && !removed);
   return {
-    ListMembers: unary(() => ({ members: [...mustHave().members.all.values()].map(memberMessage) }), quiet),
+    ListMembers: unary(() => {
+      const { members, logins } = mustHave();
+      return { members: [...members.all.values(), ...logins.all].map((member) => encodeMember(mustHave(), member)) };
+    }, quiet),
     Invite: unary(({ kind, name, role, clusters, who, count, expires }) => {
       requireFields({ kind, name, who });
-      if (count > 0 || expires !== "" || (kind === "agent" && name.includes("*"))) {
-        if (kind !== "agent") throw new MusterError("bad-input", "only a token for hosts takes a count and an expiry");
+      if (count > 0 || (expires !== "" && kind !== "user") || (kind === "agent" && name.includes("*"))) {
+        if (kind !== "agent")
+          throw new MusterError("bad-input", "only a token for hosts takes a count, and a controller never expires");
         return {
           ...mustHave().inviteHosts({ pattern: name, count, expires, who }, clock.wall()),
           count,
@@ -65,31 +89,61 @@ export function memberCalls(
         name,
         role: kind === "user" ? parseRole(role) : null,
         clusters: clusters.length > 0 ? clusters : null,
+        ...(expires !== "" && { expiresMs: readExpiry(expires, clock.wall()) }),
       };
       return { ...mustHave().invite({ ...about, who }, clock.wall()), controller: reachedAt() };
     }, quiet),
     RemoveMember: unary(({ kind, name, who }) => {
       requireFields({ kind, name, who });
-      return withWarnings(mustHave().remove(kindOf(kind), name, who, clock.wall()));
+      return withWarnings(kind === "user" || kind === "sso" ? removeUser(name, who) : mustHave().remove(kindOf(kind), name, who, clock.wall()));
     }, quiet),
-    SetRole: unary(({ name, role, scope, allClusters, who }) => {
+    SetRole: unary(({ name, role, scope, allClusters, expires, who }) => {
       requireFields({ name, who });
       if (allClusters && scope.length > 0) throw new MusterError("bad-input", "name some clusters or all, not both");
       const clusters = scope.length > 0 ? scope : allClusters ? null : undefined;
-      return withWarnings(mustHave().setRole(name, parseRole(role), clusters, { who, atMs: clock.wall() }));
+      const untilMs = expires === "" ? undefined : expires === "never" ? null : readExpiry(expires, clock.wall());
+      return withWarnings(mustHave().setRole(name, parseRole(role), clusters, by(who), untilMs));
     }, quiet),
-    ListTokens: unary(() => ({ tokens: mustHave().listTokens(clock.wall()).map(encodeToken) }), quiet),
+    CreateApiToken: unary(({ name, role, scope, expires, who }) => {
+      requireFields({ name, expires, who });
+      if (who.startsWith(TOKEN_NAME_PREFIX))
+        throw new MusterError("not-allowed", "a token cannot make another one, which would outlive it");
+      const grant = { role: parseRole(role), clusters: scope.length > 0 ? scope : null };
+      const untilMs = readExpiry(expires, clock.wall());
+      const token = mustHave().logins.createToken(name, grant, untilMs, by(who), mustHave().listNames(who));
+      return { token, name, untilMs };
+    }, quiet),
+    ListTokens: unary(
+      () => ({ tokens: [...mustHave().listTokens(clock.wall()).map(encodeToken), ...listApiTokens().map(encodeApiToken)] }),
+      quiet,
+    ),
     WithdrawToken: unary(({ id, who }) => {
       requireFields({ id, who });
-      return { tokens: mustHave().withdrawTokens(id, { who, atMs: clock.wall() }).map(encodeToken) };
+      const token = listApiTokens().find((one) => [one.name, encodeApiToken(one).id].includes(id));
+      const isJoinToken = mustHave().listTokens(clock.wall()).some(({ name }) => name === id);
+      if (token && isJoinToken)
+        throw new MusterError("bad-input", `an API token and a join token are for ${id}: name one by its id in muster token list`);
+      if (!token) return { tokens: mustHave().withdrawTokens(id, by(who)).map(encodeToken) };
+      mustHave().logins.remove(token, by(who));
+      return { tokens: [encodeApiToken(token)] };
     }, quiet),
-    WhoAmI: unary(({ who, user }) => {
-      const rights = user === "" ? { role: "admin", clusters: null } : rightsOfPerson(mustHave().members.all, user);
-      return { name: who, role: rights?.role ?? "", clusters: [...(rights?.clusters ?? [])], controller: reachedAt() };
-    }, quiet),
-    Logout: unary(({ user }) => {
-      if (user === "") throw new MusterError("bad-input", "root on a controller's host has no login to end");
-      return withWarnings(mustHave().remove("user", user, user, clock.wall()));
+    WhoAmI: unary(
+      (request) => ({ name: request.who, ...encodeRights(findCaller(request).rights), controller: reachedAt() }),
+      quiet,
+    ),
+    Logout: unary((request) => {
+      const { caller } = findCaller(request);
+      const who = nameOf(caller);
+      if (who === null) throw new MusterError("bad-input", "root on a controller's host has no login to end");
+      if (caller.is !== "bearer") return withWarnings(mustHave().remove("user", who, who, clock.wall()));
+      const { logins } = mustHave();
+      const login = logins.findActor(who);
+      if (login && caller.session) {
+        logins.endSession(caller.session, caller.untilMs, by(who));
+        return encodeMember(mustHave(), login);
+      }
+      if (login?.kind === "token") return withWarnings(logins.remove(login, by(who)));
+      throw new MusterError("bad-input", "a token of the provider ends by itself, or with: muster user remove NAME");
     }, quiet),
     Backup: streaming(async function* ({ who }) {
       const orchestrator = getOrchestrator();
@@ -117,9 +171,8 @@ function warnOfClusters(orchestrator: OrchestratorApi | null, host: string): str
 }
 
 /** What this person has asked for, approved or armed, and may not any more. */
-function warnOfWork(orchestrator: OrchestratorApi | null, members: Members, name: string): string[] {
+function warnOfWork(orchestrator: OrchestratorApi | null, { rightsOfActor: rightsOf }: FleetIdentity, name: string): string[] {
   if (!orchestrator) return [`Jobs of ${name} may be open. Once NATS is back, see: muster runs`];
-  const rightsOf = (who: string): Rights | null => rightsOfActor(members, who);
   const isAffected = (work: Backing, clusters: readonly string[]): boolean =>
     [work.who, work.approval?.is === "given" && work.approval.who, ...(work.adoptedBy ?? [])].includes(name) &&
     findLostRights(work, clusters, rightsOf) !== null;
@@ -146,6 +199,21 @@ function warnOfWork(orchestrator: OrchestratorApi | null, members: Members, name
   return [...jobs, ...runs, ...ups];
 }
 
+/** What a removal of a person does not end. */
+function warnOfLogins({ logins }: FleetIdentity, { kind, name, removed }: Member | Login): string[] {
+  if (!removed || kind === "token") return [];
+  const tokens = logins.all.filter((one) => one.kind === "token" && !one.removed && one.who === name);
+  return [
+    ...(kind === "sso" ? [`The sessions of ${name} have ended. ${name} can log in again until the provider takes them out of their groups.`] : []),
+    ...tokens.map((token) => `${name} made the token ${token.name}, which stays valid. To end it: muster token withdraw ${token.name}`),
+  ];
+}
+
+const encodeApiToken = ({ key, name, role, clusters, who, untilMs = 0 }: Login): TokenInput & { id: string } => ({
+  ...{ id: formatTokenId({ hash: key ?? "" }), kind: "token", name, who, untilMs },
+  ...{ role: role ?? "", clusters: [...(clusters ?? [])] },
+});
+
 function encodeToken(token: UnusedToken): TokenInput {
   const { kind, name, role, clusters, who, untilMs } = token;
   return {
@@ -161,15 +229,11 @@ function encodeToken(token: UnusedToken): TokenInput {
   };
 }
 
-const memberMessage = ({ kind, name, role, clusters, who, atMs, removed }: Member): MemberMessage => ({
-  kind,
-  name,
-  role: role ?? "",
-  clusters: [...(clusters ?? [])],
-  who,
-  atMs,
-  removed,
-});
+function encodeMember({ logins, lastUse }: FleetIdentity, member: Member | Login): MemberMessage {
+  const { kind, name, role, clusters, who, atMs, removed, untilMs = 0 } = member;
+  const rights = member.kind === "sso" ? logins.rightsOf(member) : role && { role, clusters };
+  return { kind, name, ...encodeRights(rights), who, atMs, removed, untilMs, usedMs: lastUse.read(memberId(member)) };
+}
 
 function kindOf(text: string): IdentityKind {
   const kind = IDENTITY_KINDS.find((one) => one === text);
@@ -183,22 +247,14 @@ function parseRole(text: string): Role {
   throw new MusterError("bad-input", `role is "${text}"; write one of ${ROLES.join(", ")}`);
 }
 
-/** Who opens the console: admission has written all of it. */
-interface ConsoleUser {
-  readonly who: string;
-  /** URI and key of the caller's certificate; empty for root on this host. */
-  readonly identity: string;
-  readonly key: string;
-}
-
-export type ConsoleLink = (user: ConsoleUser) => { readonly link: string; readonly untilMs: number };
+export type ConsoleLink = (caller: Caller, who: string) => { readonly link: string; readonly untilMs: number };
 
 /** Makes links to the web console. Answers without NATS too. */
 export function consoleCalls(consoleLink: ConsoleLink | null): Pick<FleetHandlers, "OpenConsole"> {
   return {
     OpenConsole: unary(
-      ({ who, identity, key }) => {
-        if (consoleLink) return consoleLink({ who, identity, key });
+      (request) => {
+        if (consoleLink) return consoleLink(findCaller(request).caller, request.who);
         throw new MusterError(
           "not-found",
           "this controller serves no web console: `http` is off in its controller.yaml",

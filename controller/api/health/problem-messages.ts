@@ -5,6 +5,7 @@ import type { Attention, AttentionInput } from "../../../shared/wire/generated/m
 import type { HealthInput } from "../../../shared/wire/generated/muster/controller/v1/Health.ts";
 import type { NextStepInput } from "../../../shared/wire/generated/muster/controller/v1/NextStep.ts";
 import { type ClusterHealth, compareHealth } from "../../health/cluster-health.ts";
+import { listExpiryProblems } from "../../health/expiry-problems.ts";
 import { listFleetProblems } from "../../health/fleet-problems.ts";
 import { type Problem, toAttention } from "../../health/problem.ts";
 import type { ProblemCode } from "../../health/problems.ts";
@@ -35,6 +36,7 @@ export function listOwnAttention(orchestrator: OrchestratorApi, wallMs: number):
     ...(orchestrator.redundancy()?.alarms ?? []),
     ...orchestrator.ups.describe().alarms,
     ...problems.map((problem) => toAttention(problem, problem.cluster)),
+    ...listExpiryProblems(orchestrator.listExpiring(), wallMs).map((problem) => toAttention(problem)),
   ];
   return addMutes(orchestrator, addFirstSeen(orchestrator, "", all, wallMs), wallMs);
 }

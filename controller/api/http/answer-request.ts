@@ -5,7 +5,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { TLSSocket } from "node:tls";
 import { MusterError } from "../../../shared/errors.ts";
-import { callerWith } from "../../../shared/identity/caller.ts";
+import { callerWith, nameOf } from "../../../shared/identity/caller.ts";
+import { type Authentication, readBearerToken } from "../../../shared/grpc/admission.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { escapeControls } from "../../../shared/text.ts";
@@ -17,12 +18,13 @@ import { findRoute, readInput } from "./read-input.ts";
 import type { RequestContext, Route } from "./routes/route.ts";
 import type { Asker, ConsoleAccess } from "./sessions/console-access.ts";
 import type { Person } from "./sessions/signed-text.ts";
-import type { Site } from "./site.ts";
+import { readCookie, type Site } from "./site.ts";
 import { EventStream, type StreamCount } from "./streams/event-stream.ts";
 
 export interface Answering {
   readonly site: Site;
   readonly access: ConsoleAccess;
+  readonly authenticate: Authentication | undefined;
   readonly calls: LocalCalls;
   readonly routes: readonly Route[];
   readonly pages: () => Pages;
@@ -78,8 +80,10 @@ async function answerRoute(
   path: string,
   query: URLSearchParams,
 ): Promise<void> {
-  const asker = whoAsks(request, server.access, server.site.cookie);
+  const asker = await whoAsks(request, server);
   server.site.check(request, asker?.person != null);
+  // Nothing would tell a stream that its caller has left while the token was verified.
+  if (request.socket.destroyed || (request as { stream?: { destroyed: boolean } }).stream?.destroyed) return;
   if (asker) server.connections.proved(request, response);
   const found = findRoute(server.routes, request.method ?? "", path);
   const { route } = found;
@@ -95,7 +99,7 @@ async function answerRoute(
   const input = await readInput(found, query, request);
   if (route.answer.is === "stream") {
     const { caller, who } = context;
-    using _ = server.streams.open(caller.is === "certified" ? caller.key : who);
+    using _ = server.streams.open("key" in caller ? caller.key : who);
     const to = new EventStream(response, /x-ndjson/.test(context.header("accept")) ? "ndjson" : "sse");
     // HEAD asks for no events. Over HTTP/2 nothing would say that its caller is gone.
     if (request.method !== "HEAD") await route.answer.stream(input, context, to);
@@ -142,7 +146,7 @@ function answerError(
 ): void {
   if (response.destroyed || response.writableEnded) return;
   if (!(error instanceof MusterError) || error.code === "internal")
-    log.error({ err: error, method: request.method, url: request.url?.slice(0, 200) }, "request failed");
+    log.error({ err: error, method: request.method, url: request.url?.split("?")[0]?.slice(0, 200) }, "request failed");
   const problem = problemOf(error, leader());
   // A stream that has begun: its reader connects again, and learns then what is wrong.
   if (response.headersSent) return void response.end();
@@ -154,24 +158,24 @@ function answerError(
 /** It may go straight to a terminal. */
 const writeJson = (value: unknown): string => `${escapeControls(JSON.stringify(value))}\n`;
 
-/** `person`: of a session. Null for a certificate. */
+/** `person`: of a session. Null for a certificate or a token. */
 interface ProvedAsker extends Asker {
   readonly person: Person | null;
 }
 
 /**
- * Who makes a request: by a client certificate, as over gRPC, or by the session in a cookie.
- * `cookie`: its name. Null: nobody has proved who they are.
+ * Who makes a request: by a client certificate or a bearer token, as over gRPC, or by the session in a cookie.
+ * Null: nobody has proved who they are. Throws MusterError for a token that does not count.
  */
-function whoAsks(request: IncomingMessage, access: ConsoleAccess, cookie: string): ProvedAsker | null {
+async function whoAsks(request: IncomingMessage, { access, site, authenticate }: Answering): Promise<ProvedAsker | null> {
   const socket = request.socket as Partial<TLSSocket>;
   // Only a certificate that the fleet's authority has signed says anything.
   const caller = callerWith(socket.authorized ? socket.getPeerCertificate?.() : undefined);
   if (caller.is === "certified") return { caller, who: caller.identity.name, person: null };
-  return access.read(cookieIn(request.headers.cookie ?? "", cookie));
-}
-
-function cookieIn(header: string, name: string): string {
-  const found = header.split(";").find((part) => part.trim().startsWith(`${name}=`));
-  return found?.slice(found.indexOf("=") + 1).trim() ?? "";
+  // A proxy in front of the console may add a token of its own to a browser's request.
+  const session = access.read(readCookie(request.headers.cookie ?? "", site.cookie));
+  const token = readBearerToken(request.headers.authorization ?? "");
+  if (session || !token || !authenticate) return session;
+  const bearer = await authenticate(token);
+  return { caller: bearer, who: nameOf(bearer) ?? "", person: null };
 }

@@ -2,6 +2,8 @@
  * Serves the HTTP API and the web console. It allows nothing that gRPC does not: every answer comes from a call of the Fleet service.
  */
 import type { Certificates } from "../../../shared/identity/certificates.ts";
+import type { Authentication } from "../../../shared/grpc/admission.ts";
+import type { SingleSignOn } from "../logins/single-sign-on.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { Api } from "../api-server.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
@@ -9,6 +11,7 @@ import { answerRequest } from "./answer-request.ts";
 import { type BrowserCertificate, HttpConnections, type OpenServer, openServer } from "./connections/open-server.ts";
 import { type Pages, pagesFolder, readPages } from "./pages.ts";
 import { type Leading, sessionRoutes } from "./routes/session-routes.ts";
+import { signOnRoutes } from "./routes/sign-on-routes.ts";
 import { ROUTES } from "./routes/table.ts";
 import { watchRoutes } from "./routes/watch-routes.ts";
 import type { ConsoleAccess } from "./sessions/console-access.ts";
@@ -25,6 +28,9 @@ export interface HttpOptions {
   readonly urlAt: (port: number) => string;
   readonly api: Pick<Api, "calls" | "rightsOf">;
   readonly access: ConsoleAccess;
+  /** Left out where bearer tokens do not count. */
+  readonly authenticate?: Authentication | undefined;
+  readonly singleSignOn?: SingleSignOn | undefined;
   /** This controller's name. */
   readonly name: string;
   /** Marks every page of the console. */
@@ -58,11 +64,13 @@ export async function openHttp(options: HttpOptions): Promise<HttpServer> {
     const leads = begun?.orchestrator.leading().leads ?? false;
     return { controller: name, leads, leader: leads ? "" : (begun?.leader() ?? "") };
   };
-  const sessions = sessionRoutes({ access, url, cookie: site.setCookie, leading, rightsOf: api.rightsOf });
+  const ofSessions = { access, url, cookie: site.setCookie, leading, rightsOf: api.rightsOf };
+  const sessions = [...sessionRoutes(ofSessions), ...signOnRoutes(ofSessions, options.singleSignOn)];
   const watching = watchRoutes({ leading, certificates, orchestrator: () => begun?.orchestrator ?? null });
   let pages: Pages | null = null;
   const answering = {
     ...{ site, access, log, connections, stopping: signal, calls: api.calls, streams: new StreamCount() },
+    authenticate: options.authenticate,
     routes: [...ROUTES, ...sessions, ...watching],
     leader: () => leading().leader || null,
     pages: () => {

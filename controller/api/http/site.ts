@@ -7,7 +7,7 @@ import { HttpError } from "./problem.ts";
 
 class OriginError extends HttpError {
   override get remedy(): string {
-    return "Send that header, or use a client certificate.";
+    return "Send that header, or use a token or a client certificate.";
   }
 }
 
@@ -45,4 +45,10 @@ export function siteOf(url: string, port: number): Site {
       throw new OriginError(403, "not-allowed", `with a session, ${request.method} needs the header Origin: ${own}`);
     },
   };
+}
+
+/** Empty if the Cookie header lacks it. */
+export function readCookie(header: string, name: string): string {
+  const found = header.split(";").find((part) => part.trim().startsWith(`${name}=`));
+  return found?.slice(found.indexOf("=") + 1).trim() ?? "";
 }

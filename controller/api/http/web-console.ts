@@ -5,12 +5,13 @@ import type { ControllerConfig } from "../../../shared/config/controller.ts";
 import { formatEveryAddress, reachedAt } from "../../../shared/grpc/server.ts";
 import type { Certificates } from "../../../shared/identity/certificates.ts";
 import type { Logger } from "../../../shared/log.ts";
-import type { Members } from "../../access/members.ts";
+import type { OpenLogins } from "../logins/open-logins.ts";
 import type { Api } from "../api-server.ts";
 import type { ConsoleLink } from "../handlers/member-handler.ts";
 import { type HttpServer, openHttp } from "./http-server.ts";
 import { ConsoleAccess } from "./sessions/console-access.ts";
-import { certificateSigner, rehearsalSigner } from "./sessions/signer.ts";
+import { describePerson } from "./sessions/signed-text.ts";
+import { rehearsalSigner } from "./sessions/signer.ts";
 
 /** Where people on other hosts open it. */
 const ANYWHERE = formatEveryAddress(7411);
@@ -23,15 +24,15 @@ export interface WebConsole {
   open(api: Api, log: Logger, signal: AbortSignal): Promise<HttpServer | null>;
 }
 
-/** Null where it is off: plain HTTP would let every user of the host read sessions. `members`: who belongs now. */
+/** Null where it is off: plain HTTP would let every user of the host read sessions. `ways`: null in a rehearsal. */
 export function webConsole(
   { http, name, state, rehearsal }: ControllerConfig,
   certificates: Certificates | undefined,
-  members: () => Members,
+  ways: OpenLogins | null,
 ): WebConsole | null {
   if (!http || !(certificates || rehearsal)) return null;
-  const signer = certificates ? certificateSigner(certificates, members) : rehearsalSigner(state);
-  const access = new ConsoleAccess({ signer, state, clock: systemClock });
+  const { signer = rehearsalSigner(state), logins, authenticate, singleSignOn } = ways ?? {};
+  const access = new ConsoleAccess({ signer, state, clock: systemClock, logins });
   const listen = http.listen ?? (certificates ? ANYWHERE : LOOPBACK);
   const scheme = certificates ? "https" : "http";
   const urlAt = (port: number) =>
@@ -39,8 +40,8 @@ export function webConsole(
     `${scheme}://${reachedAt(`${listen.slice(0, listen.lastIndexOf(":"))}:${port}`, hostname())}`;
   let url = urlAt(Number(listen.slice(listen.lastIndexOf(":") + 1)));
   return {
-    link: ({ who, identity, key }) => {
-      const { secret, untilMs } = access.link({ who, identity, key });
+    link: (caller, who) => {
+      const { secret, untilMs } = access.link(describePerson(caller, who));
       return { link: `${url}/#link=${secret}`, untilMs };
     },
     open: async (api, log, signal) => {
@@ -48,6 +49,7 @@ export function webConsole(
         const browserCertificate = http.tls;
         const server = await openHttp({
           ...{ listen, certificates, browserCertificate, urlAt, api, access, name, log, signal },
+          ...{ authenticate, singleSignOn },
           isRehearsal: rehearsal !== undefined,
         });
         url = server.url;

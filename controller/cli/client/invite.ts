@@ -11,15 +11,17 @@ export interface Invite {
   readonly name: string;
   readonly role?: string;
   readonly clusters?: readonly string[];
+  /** How long a user's certificate is valid. Empty: for ever. */
+  readonly expires?: string;
   /** Writes the invitation into the controller's own folder: as root on its host, without calling it. */
   readonly offline?: boolean;
 }
 
 export async function invite(
   context: CliContext,
-  { kind, name, role = "", clusters = [], offline }: Invite,
+  { kind, name, role = "", clusters = [], expires = "", offline }: Invite,
 ): Promise<number> {
-  const request = { kind, name, role, clusters: [...clusters], who: currentUser(context.terminal.env) };
+  const request = { kind, name, role, clusters: [...clusters], expires, who: currentUser(context.terminal.env) };
   const answer: Omit<Invitation, "count"> = offline
     ? await (await import("../offline/invite-offline.ts")).inviteOffline(request)
     : await (await context.fleet()).call("Invite", request);

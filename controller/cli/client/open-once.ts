@@ -2,13 +2,13 @@
 import type { Settings } from "../context/settings.ts";
 import type { FleetSession } from "./session.ts";
 
-export function openOnce({ controller, tls, book }: Settings): { open(): Promise<FleetSession>; close(): void } {
+export function openOnce({ controller, tls, bearer, book }: Settings): { open(): Promise<FleetSession>; close(): void } {
   let session: FleetSession | null = null;
   return {
     open: async () => {
       if (!session) {
         const { openSession } = await import("./session.ts");
-        session = openSession(controller, tls, undefined, book);
+        session = openSession(controller, bearer ?? tls, undefined, book);
       }
       return session;
     },

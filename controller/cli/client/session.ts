@@ -12,7 +12,7 @@ import {
 } from "@grpc/grpc-js";
 import type { TlsConfig } from "../../../shared/config/parts.ts";
 import { MusterError, NotLeaderError } from "../../../shared/errors.ts";
-import { BUSY_TIMEOUT_MS, channel, fromServiceError, isUnknownMethod } from "../../../shared/grpc/channel.ts";
+import { type BearerLogin, BUSY_TIMEOUT_MS, bearerChannel, channel, fromServiceError, isUnknownMethod } from "../../../shared/grpc/channel.ts";
 import { decodeAddresses } from "../../../shared/grpc/status.ts";
 import { isSocket } from "../../../shared/grpc/unix-socket.ts";
 import { Certificates } from "../../../shared/identity/certificates.ts";
@@ -66,7 +66,7 @@ const SLOW: ReadonlySet<UnaryMethod> = new Set([
 /** `own`: with what root on a controller's host, who needs no login there, follows to a leader elsewhere. */
 export function openSession(
   address: string,
-  tls: TlsConfig | undefined,
+  login: TlsConfig | BearerLogin | undefined,
   own: () => Promise<TlsConfig | undefined> = async () => (await import("./this-controller.ts")).thisController(),
   book?: AddressBook,
 ): FleetSession {
@@ -76,12 +76,14 @@ export function openSession(
   let current: string | null = null;
   const securedBy = (files: TlsConfig | undefined) =>
     files && { certificates: new Certificates(files), expected: { kind: "controller" } as const };
+  const [bearer, tls] = login && "token" in login ? [login] : [undefined, login];
   const secured = securedBy(tls);
   const clientAt = async (at: string) => {
     const known = clients.get(at);
     if (known) return known;
     const follows = !secured && isSocket(address) && !isSocket(at);
-    const [target, credentials, options] = channel(at, follows ? securedBy(await own()) : secured);
+    const [target, credentials, options] =
+      bearer && !isSocket(at) && !follows ? bearerChannel(at, bearer) : channel(at, follows ? securedBy(await own()) : secured);
     const client = new FleetClient(target, credentials, {
       ...options,
       "grpc.keepalive_timeout_ms": BUSY_TIMEOUT_MS,

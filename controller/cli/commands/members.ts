@@ -1,4 +1,5 @@
 /** `muster members` and `controller`: the fleet's hosts, controllers and users. */
+import type { Member } from "../../../shared/wire/generated/muster/controller/v1/Member.ts";
 import { type MusterCommand, printResult } from "../context/cli-context.ts";
 import type { Row } from "../output/text/columns.ts";
 import { addMemberCommands } from "./subcommands.ts";
@@ -6,7 +7,7 @@ import { addMemberCommands } from "./subcommands.ts";
 export function addMembers(program: MusterCommand): void {
   program
     .command("members")
-    .summary("list hosts, users and controllers")
+    .summary("list hosts, users, tokens and controllers")
     .examples([["muster members", "and who let them in"]])
     .perform(async (context) => {
       const { columns } = await import("../output/text/columns.ts");
@@ -16,13 +17,21 @@ export function addMembers(program: MusterCommand): void {
 
       const rows: Row[] = members
         .filter(({ removed }) => !removed)
-        .map(({ kind, name, role, clusters, who, atMs }) => ({
-          cells: [name, kind === "user" ? [role, ...clusters].join(" ") : kind, dateAndTime(atMs), who],
-        }));
+        .map((member) => {
+          const { name, who, atMs, usedMs, untilMs } = member;
+          const [used = "", until = ""] = [usedMs, untilMs].map((ms) => (ms > 0 ? dateAndTime(ms) : "-"));
+          return { cells: [name, describeMember(member), dateAndTime(atMs), who, used, until] };
+        });
       return printResult(context, { members }, (style) =>
-        columns(["NAME", "WHAT", "SINCE", "LET IN BY"], rows, style).join("\n"),
+        columns(["NAME", "WHAT", "SINCE", "LET IN BY", "LAST USED", "EXPIRES"], rows, style).join("\n"),
       );
     });
+}
+
+function describeMember({ kind, role, clusters, others }: Member): string {
+  if (kind === "agent" || kind === "controller") return kind;
+  const roles = [{ role: role || "no role", clusters }, ...others].map((one) => [one.role, ...one.clusters].join(" "));
+  return [...(kind === "token" ? ["API token"] : []), ...roles].join(", ");
 }
 
 /** `muster controller add|remove NAME`: further controllers, which take over if the leading one is lost. */

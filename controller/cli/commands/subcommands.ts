@@ -51,15 +51,15 @@ export function addMemberCommands(group: MusterCommand, kind: IdentityKind, name
         { role = "", cluster = [], offline = false, count = 0, expires = "" }: InviteFlags,
       ) => {
         const { invite, inviteHosts } = await import("../client/invite.ts");
-        if (count > 0 || expires !== "") return await inviteHosts(context, { name, count, expires }, offline);
-        const exit = await invite(context, { kind, name, role, clusters: cluster, offline });
+        if (kind === "agent" && (count > 0 || expires !== "")) return await inviteHosts(context, { name, count, expires }, offline);
+        const exit = await invite(context, { kind, name, role, clusters: cluster, expires, offline });
         warnOfScope(context, name, role, cluster);
         return exit;
       },
     );
   group
     .command("remove")
-    .description("revoke the certificate and unused tokens, at once")
+    .description(`revoke the certificate${kind === "user" ? ", sessions" : ""} and unused tokens, at once`)
     .argument(argument, nameHelp)
     .perform(async (context, name: string) => {
       const who = currentUser(context.terminal.env);
@@ -67,7 +67,7 @@ export function addMemberCommands(group: MusterCommand, kind: IdentityKind, name
       return printResult(
         context,
         member,
-        () => `${name} does not belong to this fleet any more.${formatWarnings(member.warnings)}`,
+        () => `${name} ${member.kind === "sso" ? "is logged out everywhere" : "does not belong to this fleet any more"}.${formatWarnings(member.warnings)}`,
       );
     });
   return add;

@@ -2,7 +2,9 @@
 import { type Command, Option } from "commander";
 import { ENDPOINT } from "../../../shared/config/endpoint.ts";
 import type { TlsConfig } from "../../../shared/config/parts.ts";
-import { type AddressBook, openAddressBook, readLogin } from "../login-files.ts";
+import { readText } from "../../../shared/document/read-text.ts";
+import type { BearerLogin } from "../../../shared/grpc/channel.ts";
+import { type AddressBook, openAddressBook, readLogin, readSession } from "../login-files.ts";
 import { UsageError } from "./exit-codes.ts";
 
 type Output = "table" | "json" | "runbook" | "markdown" | "wide";
@@ -12,6 +14,8 @@ export interface Settings {
   readonly controller: string;
   readonly output: Output;
   readonly tls: TlsConfig | undefined;
+  /** In place of a certificate. */
+  readonly bearer?: BearerLogin | undefined;
   /** Only with a login, and if no controller was named. */
   readonly book?: AddressBook | undefined;
   readonly isNamed?: boolean;
@@ -57,7 +61,7 @@ export function readSettings(flags: Flags, env: Env, verb: string): Settings {
   const only = FORMS_OF_ONE[flags.output];
   if (only !== undefined && verb !== only)
     throw new UsageError(`-o ${flags.output} is a form of \`muster ${only}\` only`, "use -o table or -o json");
-  const login = readLogin(env);
+  const login = findLogin(env);
   const controller = flags.controller ?? (env.MUSTER_CONTROLLER || login?.controller || DEFAULT_CONTROLLER);
   if (!ENDPOINT.test(controller))
     throw new UsageError(
@@ -66,7 +70,27 @@ export function readSettings(flags: Flags, env: Env, verb: string): Settings {
     );
   const isNamed = Boolean(flags.controller ?? env.MUSTER_CONTROLLER);
   const book = login && !isNamed ? openAddressBook(env) : undefined;
-  return { isNamed, book, controller, output: flags.output, tls: tlsOf(flags, env) ?? login?.tls };
+  const common = { isNamed, book, controller, output: flags.output };
+  // These two use only what is stored, and the first takes --ca alone.
+  if (verb === "login" || verb === "logout") return { ...common, tls: undefined };
+  if (env.MUSTER_TOKEN && !(flags.cert ?? env.MUSTER_CERT))
+    return { ...common, tls: undefined, bearer: readToken(env.MUSTER_TOKEN.trim(), flags.ca ?? env.MUSTER_CA) };
+  const named = tlsOf(flags, env);
+  return { ...common, tls: named ?? login?.tls, bearer: named ? undefined : login?.bearer };
+}
+
+/** A session counts while it lasts, and then a certificate or root's socket. Without those, the controller says that the session has ended. */
+function findLogin(env: Env): { controller: string; tls?: TlsConfig; bearer?: BearerLogin } | null {
+  const [session, certified] = [readSession(env), readLogin(env)];
+  const counts = session?.token && (session.untilMs > Date.now() || !(certified || process.getuid?.() === 0));
+  return counts ? { controller: session.controller, bearer: session } : certified;
+}
+
+function readToken(token: string, caFile: string | undefined): BearerLogin {
+  if (!/^[\x21-\x7e]+$/.test(token)) throw new UsageError("MUSTER_TOKEN is not one word", "set it to the token alone");
+  if (!caFile)
+    throw new UsageError("MUSTER_TOKEN needs the fleet's authority", "set MUSTER_CA to a copy of /var/lib/muster/identity/authority.pem");
+  return { token, authority: readText(caFile) };
 }
 
 function tlsOf(flags: Flags, env: Env): TlsConfig | undefined {

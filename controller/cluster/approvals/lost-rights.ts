@@ -1,5 +1,5 @@
 /** Checks that the people who requested and approved a job still have the rights to do so. The job may begin days later. Pure. */
-import { mayAct, type Rights, type Role } from "../../access/roles.ts";
+import { mayAct, type Rights, type Role } from "../../../shared/roles.ts";
 import { type GivenApproval, isStanding } from "./approval.ts";
 import { isSamePerson } from "./second-person.ts";
 

@@ -1,9 +1,9 @@
 /** The frame around every page: where one can go, how old the newest word is, and the page that the address names. */
 
+import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { age } from "../../../shared/duration-text.ts";
-import type { Problem } from "../live/api.ts";
-import { access, session } from "../live/session.ts";
+import { access, logOut, session } from "../live/session.ts";
 import { isStale, silenceMs, streamProblem } from "../live/tab-stream.ts";
 import type { Session } from "../messages.ts";
 import { ApprovalPage } from "../pages/approval.tsx";
@@ -19,10 +19,11 @@ import { PhasePage } from "../pages/phase.tsx";
 import { PlanPage } from "../pages/plan.tsx";
 import { PowerPage } from "../pages/power.tsx";
 import { RunPage } from "../pages/run.tsx";
-import { Command, ProblemNote } from "../parts/page-parts.tsx";
+import { ProblemNote } from "../parts/page-parts.tsx";
 import { isJobId } from "../run/ask-button.tsx";
 import { announce, announced } from "./announce.ts";
 import { Help, helpOpen } from "./help.tsx";
+import { LoggedOut } from "./logged-out.tsx";
 import { RehearsalBanner } from "./rehearsal.tsx";
 import { address } from "./router.ts";
 
@@ -48,6 +49,7 @@ export function App() {
         {value.is === "in" && <Places />}
         {value.is === "in" && <Freshness />}
         {value.is === "in" && <User session={value.session} />}
+        {value.is === "in" && <LogOut />}
         <button type="button" class="help-button" aria-label="Keys and help" onClick={toggleHelp}>
           ?
         </button>
@@ -99,6 +101,19 @@ function User({ session: { name, role, clusters } }: { readonly session: Session
       <span class="unseen">Logged in as </span>
       <b>{name || "root"}</b> <span class="dim">{rights}</span>
     </span>
+  );
+}
+
+function LogOut() {
+  const hasFailed = useSignal(false);
+  const leave = (): Promise<void> =>
+    logOut().catch(() => {
+      hasFailed.value = true;
+    });
+  return (
+    <button type="button" class="button small log-out" aria-live="polite" onClick={leave}>
+      {hasFailed.value ? "Logout failed. Try again" : "Log out"}
+    </button>
   );
 }
 
@@ -182,19 +197,5 @@ function Page() {
         <a href="/">Clusters</a>
       </p>
     </>
-  );
-}
-
-function LoggedOut({ problem }: { readonly problem: Problem | null }) {
-  return (
-    <section class="narrow">
-      <h1 tabIndex={-1}>Log in from your terminal</h1>
-      {problem && <ProblemNote problem={problem} />}
-      <p>This prints a link that opens this console once, in your name and with your rights:</p>
-      <p>
-        <Command text="muster console" />
-      </p>
-      <p class="dim">There is no password. To log in on a phone, open the link there.</p>
-    </section>
   );
 }

@@ -1,9 +1,14 @@
-/** Who is logged in. A link that `muster console` printed logs in once; after that the browser's cookie does. */
+/** Who is logged in. A link that `muster console` printed logs in once, as does single sign-on; after that the browser's cookie does. */
 import { computed, signal } from "@preact/signals";
+import { go } from "../app/router.ts";
 import type { Session } from "../messages.ts";
-import { ApiError, type Problem, read, send } from "./api.ts";
+import { ApiError, type Problem, read, request, send } from "./api.ts";
 
 const LINK = "#link=";
+/** Where the provider sends the browser back to. */
+const SIGN_ON_PAGE = "/login";
+const WANTED_PAGE = "muster-page";
+const LOGOUT_WITHIN_MS = 10_000;
 
 export type Access =
   | { readonly is: "asking" }
@@ -14,19 +19,24 @@ export type Access =
 
 export const access = signal<Access>({ is: "asking" });
 export const session = computed(() => (access.value.is === "in" ? access.value.session : null));
-/** Viewers see everything and change nothing. A role may count for some clusters only. */
-export function mayApproveOn(affected: readonly string[]): boolean {
-  const { role = "viewer", clusters = [] } = session.value ?? {};
-  return role !== "viewer" && (clusters.length === 0 || affected.every((name) => clusters.includes(name)));
+
+function hasRoleOn(affected: readonly string[], roles: readonly string[]): boolean {
+  const grants = session.value ? [session.value, ...(session.value.others ?? [])] : [];
+  const own = grants.filter(({ role }) => roles.includes(role));
+  const counts = (name: string): boolean => own.some(({ clusters }) => clusters.length === 0 || clusters.includes(name));
+  return own.length > 0 && affected.every(counts);
 }
+
+/** Viewers see everything and change nothing. A role may count for some clusters only. */
+export const mayApproveOn = (affected: readonly string[]): boolean => hasRoleOn(affected, ["approver", "operator", "admin"]);
 /** Approvers answer what others ask for, and start nothing themselves. */
-export const mayActOn = (affected: readonly string[]): boolean =>
-  mayApproveOn(affected) && session.value?.role !== "approver";
+export const mayActOn = (affected: readonly string[]): boolean => hasRoleOn(affected, ["operator", "admin"]);
 
 export const isFleetAdmin = (): boolean => session.value?.role === "admin" && session.value.clusters.length === 0;
 
 export async function logIn(): Promise<void> {
   const { hash, pathname, search } = location;
+  if (pathname === SIGN_ON_PAGE) return await finishSignOn(search);
   const link = hash.startsWith(LINK) ? hash.slice(LINK.length) : "";
   // A link works once: it must not stay in the address or its history.
   if (link !== "") history.replaceState(null, "", pathname + search);
@@ -38,6 +48,39 @@ export async function logIn(): Promise<void> {
     if (problem.status === 401) access.value = { is: "out", problem: link === "" ? null : problem };
     else access.value = { is: "away", problem };
   }
+}
+
+/** Leaves for the provider, unless that cannot be reached. */
+export async function beginSignOn(): Promise<void> {
+  try {
+    const { url } = await send<{ url: string }>("/v1/sign-on", {});
+    sessionStorage.setItem(WANTED_PAGE, location.pathname + location.search);
+    location.assign(url);
+  } catch (error) {
+    showLoggedOut(error);
+  }
+}
+
+async function finishSignOn(query: string): Promise<void> {
+  const wanted = sessionStorage.getItem(WANTED_PAGE) ?? "/";
+  // The provider's answer must not stay in the address or its history.
+  go(/^\/(?![/\\])/.test(wanted) ? wanted : "/", "replace");
+  try {
+    access.value = { is: "in", session: await send<Session>("/v1/sign-on/finish", { query }) };
+  } catch (error) {
+    showLoggedOut(error);
+  }
+}
+
+function showLoggedOut(error: unknown): void {
+  if (!(error instanceof ApiError)) throw error;
+  access.value = { is: "out", problem: error.problem };
+}
+
+/** Loads the page again, so that nothing of the session stays in it. Rejects if the session has not ended. */
+export async function logOut(): Promise<void> {
+  await request("/v1/session", { method: "DELETE", signal: AbortSignal.timeout(LOGOUT_WITHIN_MS) });
+  location.assign("/");
 }
 
 /** A used link is no reason to stay out where an earlier session is still valid. */

@@ -5,7 +5,6 @@ import { findNode } from "../../../shared/cluster/cluster.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { Verb } from "../../../shared/verbs.ts";
 import type { FleetIdentity } from "../../access/fleet-identity.ts";
-import { rightsOfActor } from "../../access/members.ts";
 import { decodeEvent } from "../../cluster/codec/stored-events.ts";
 import { agentPresence } from "../../cluster/observations/agent-presence.ts";
 import {
@@ -140,7 +139,7 @@ export class JobRegistry implements OpenWork {
       past: this.#index,
       findOpenRun: this.findOpenRun,
       isBeginning,
-      rightsOf: fleet ? (who) => rightsOfActor(fleet.members.all, who) : null,
+      rightsOf: fleet?.rightsOfActor ?? null,
       findLastRun: (cluster) => this.#dependencies.runs.last(cluster),
       observeNode: (name, nodeName) => {
         const known = clusters.known.get(name);

@@ -4,7 +4,7 @@ import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { capitalize } from "../../../shared/text.ts";
-import type { Rights } from "../../access/roles.ts";
+import type { Rights } from "../../../shared/roles.ts";
 import type { agentPresence } from "../../cluster/observations/agent-presence.ts";
 import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import type { ParentJob } from "../../cluster/run/model/run-events.ts";

@@ -24,7 +24,7 @@ const LINE_BYTES = 32 * 1024 * 1024;
  * ones valid again.
  */
 const STATE_FILE =
-  /^(identity\/(authority\.(key|pem)|certificate\.(key|pem)|members\.json|nats-servers)|journal\/(id|format)|definitions\/(index\.json|[\w-]{1,100}\/[0-9a-f]{12}\.yaml))$/;
+  /^(identity\/(authority\.(key|pem)|certificate\.(key|pem)|(members|logins)\.json|nats-servers)|journal\/(id|format)|definitions\/(index\.json|[\w-]{1,100}\/[0-9a-f]{12}\.yaml))$/;
 
 const versionSchema = z.object({ musterBackup: z.int().min(1), version: z.string().max(100) });
 const headerSchema = z.object({

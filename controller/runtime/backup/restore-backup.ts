@@ -14,7 +14,8 @@ import { MusterError } from "../../../shared/errors.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { formatCount } from "../../../shared/text.ts";
 import { findOwner } from "../../access/give-to-owner.ts";
-import { MemberList } from "../../access/member-list.ts";
+import { openLoginList } from "../../access/logins.ts";
+import { openMemberList } from "../../access/member-list.ts";
 import { type Member, memberId, remove } from "../../access/members.ts";
 import { decodeEvent } from "../../cluster/codec/stored-events.ts";
 import { decodeBody, decodeLine, encodeLine, type StoredEvent } from "../../journal/journal-entry.ts";
@@ -134,24 +135,29 @@ async function unpackBackup(file: string, draft: string): Promise<BackupHeader &
 }
 
 /** Removes the members named by `ids` from the unpacked backup, and returns the members that remain. */
-function removeMembers(draft: string, ids: readonly string[], controller: string, who: string): Member[] {
-  const list = new MemberList(join(draft, "identity/members.json"));
+function removeMembers(draft: string, ids: readonly string[], controller: string, who: string): Member<string>[] {
+  const list = openMemberList(join(draft, "identity/members.json"));
+  const logins = openLoginList(join(draft, "identity/logins.json"));
+  const by = { who, atMs: Date.now() };
   for (const id of ids) {
-    const member = list.all.get(id.replace(/^host\//, "agent/"));
-    if (!member || id === `controller/${controller}`)
+    const [member, login] = [list.all.get(id.replace(/^host\//, "agent/")), logins.all.get(id)];
+    if (login) logins.merge([remove(login, by)]);
+    else if (member && id !== `controller/${controller}`) list.merge([remove(member, by)]);
+    else
       throw new MusterError("bad-input", `--without ${id}: name another member of the backup, as --check lists them`);
-    list.merge([remove(member, { who, atMs: Date.now() })]);
   }
-  const members = [...list.all.values()].filter(({ removed }) => !removed);
+  const members = [...list.all.values(), ...logins.all.values()].filter(
+    ({ kind, removed }) => !removed && kind !== "ended-session",
+  );
   // A controller that once joined would go on waiting for the NATS of a host that is gone.
   if (members.filter(({ kind }) => kind === "controller").length === 1)
     fs.rmSync(join(draft, "identity/nats-servers"), { force: true });
   return members;
 }
 
-function describeBackup(backup: BackupHeader & { readonly events: number }, members: readonly Member[]): string[] {
+function describeBackup(backup: BackupHeader & { readonly events: number }, members: readonly Member<string>[]): string[] {
   const { controller, takenMs, version, events, clusters, open } = backup;
-  const describeRole = ({ role, clusters: scope }: Member): string =>
+  const describeRole = ({ role, clusters: scope }: Member<string>): string =>
     role ? ` (${role}${scope ? ` of ${scope.join(", ")}` : ""})` : "";
   return [
     `Backup of ${controller}, taken ${new Date(takenMs).toISOString()} by Muster ${version}: ${formatCount(events, "event")}.`,

@@ -102,6 +102,26 @@
 # LABEL=VALUE of the alerts to silence, all of them; {cluster} is the cluster's name, {hosts} any of its hosts with or without a port.
 #  labels: ["cluster={cluster}"]
 
+# Single sign-on by OpenID Connect; the same on every controller. See: muster docs logins. Default: none.
+#oidc:
+# Exactly as the provider writes it.
+#  issuer: https://login.example.com
+# The client that you have registered there, and a file with its secret. Default: no secret.
+#  clientId: muster
+#  clientSecretFile: /etc/muster/secrets/oidc
+# The authority of the provider's certificate. Default: the public authorities.
+#  ca: /etc/muster/login-ca.pem
+# Asked for in addition to openid.
+#  scopes: [profile, email]
+# The claims with a person's name and groups. Default of the name: preferred_username, or else email, upn or sub.
+#  claims:
+#    name: preferred_username
+#    groups: groups
+# At most 12h.
+#  sessionLasts: 12h
+# The role of each group, and optionally the clusters for which it counts.
+#  groups: { dba: { role: operator, clusters: [bi-prod] } }
+
 # The UPS to watch through NUT's upsd. Muster only reports until: muster ups arm. See: muster docs power. Default: none.
 #ups:
 # Its section in ups.conf.

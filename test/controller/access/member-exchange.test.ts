@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { exchangeMembers } from "../../../controller/access/member-exchange.ts";
-import { MemberList } from "../../../controller/access/member-list.ts";
+import { openMemberList } from "../../../controller/access/member-list.ts";
 import { admit, remove } from "../../../controller/access/members.ts";
 import { ensureStreams } from "../../../controller/journal/streams.ts";
 import { natsScene } from "../../support/nats.ts";
@@ -15,7 +15,7 @@ test("a change reaches the other controllers, and the list of a lost authority's
   const bus = await scene.connect(await scene.start());
   await ensureStreams(bus, 1);
   const controller = async (name: string, fleet: string) => {
-    const members = new MemberList(join(scene.directory, `${name}.json`));
+    const members = openMemberList(join(scene.directory, `${name}.json`));
     await exchangeMembers(bus, { members, fleet }, scene.log, scene.signal);
     return members;
   };

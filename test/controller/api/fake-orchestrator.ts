@@ -264,6 +264,7 @@ export class FakeOffice implements OrchestratorApi {
   }
 
   factsOfHosts: Awaited<ReturnType<OrchestratorApi["hostFacts"]>> = new Map();
+  listExpiring = () => [];
   isRemoved = (_host: string) => false;
   isRemovedCluster = () => false;
   removeCluster = async (name: string) => {

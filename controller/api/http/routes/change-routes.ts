@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { MusterError } from "../../../../shared/errors.ts";
 import { LIMITS } from "../../../../shared/limits.ts";
+import { ROLES } from "../../../../shared/roles.ts";
 import { PlanRefusedError } from "../problem.ts";
 import { KEY_HEADER, keyIn, name, planOptions, startShape, words } from "./inputs.ts";
 import { callRoute, type Route } from "./route.ts";
@@ -59,6 +60,18 @@ export const CHANGE_ROUTES: readonly Route[] = [
     }),
     status: 201,
     request: ({ pattern, ...limits }, { who }) => ({ ...limits, kind: "agent", name: pattern, who }),
+  }),
+  callRoute("POST", "/v1/api-tokens", {
+    says: "Makes a bearer token for a program, which is shown only here. It replaces a token of the same name.",
+    rpc: "CreateApiToken",
+    body: z.strictObject({
+      name: name.min(1),
+      role: z.enum(ROLES),
+      clusters: z.array(name).max(LIMITS.names).default([]).describe("For which the role counts. Default: all."),
+      expires: name.min(1).describe("How long it is valid, such as 90d; at most 400d."),
+    }),
+    status: 201,
+    request: ({ clusters: scope, ...token }, { who }) => ({ ...token, scope, who }),
   }),
   callRoute("DELETE", "/v1/tokens/{id}", {
     says: "Withdraws a token. Hosts that have joined stay.",

@@ -78,7 +78,7 @@ export const READ_ROUTES: readonly Route[] = [
     rpc: "ListProducts",
   }),
   callRoute("GET", "/v1/tokens", {
-    says: "The unused tokens of this controller, without their secrets.",
+    says: "The API tokens, and the unused join tokens of this controller, without their secrets.",
     rpc: "ListTokens",
   }),
   callRoute("GET", "/v1/members", {

@@ -1,9 +1,9 @@
 /** Logging in with a link, who one is, logging out, and going on at the controller that leads. */
 import { z } from "zod";
 import type { Caller } from "../../../../shared/identity/caller.ts";
-import type { Rights } from "../../../access/roles.ts";
+import { encodeRights, type Rights } from "../../../../shared/roles.ts";
 import { HttpError } from "../problem.ts";
-import { type Asker, type ConsoleAccess, SESSION_MS } from "../sessions/console-access.ts";
+import type { Asker, BegunSession, ConsoleAccess } from "../sessions/console-access.ts";
 import { nothing, type Route } from "./route.ts";
 
 export interface Leading {
@@ -24,20 +24,31 @@ export interface SessionOptions {
   readonly leading: () => Leading;
 }
 
-const sessionSchema = z.strictObject({
+export const sessionSchema = z.strictObject({
   name: z.string().describe("Your name, as runs record it."),
   role: z.string().describe("viewer, operator or admin."),
   clusters: z.array(z.string()).describe("The clusters for which the role counts; empty: all."),
+  others: z
+    .array(z.strictObject({ role: z.string(), clusters: z.array(z.string()) }))
+    .optional()
+    .describe("Lower roles for further clusters, from several groups."),
   controller: z.string().describe("The controller that answers."),
   leads: z.boolean(),
   leader: z.string().describe("Address of the leading controller; empty if it is this one, or unknown."),
 });
 
-export function sessionRoutes({ access, url, rightsOf, cookie, leading }: SessionOptions): readonly Route[] {
-  const about = ({ caller, who }: Asker) => {
-    const { role = "", clusters = [] } = rightsOf(caller) ?? {};
-    return { name: who, role, clusters: clusters ?? [], ...leading() };
-  };
+function describeSession({ rightsOf, leading }: SessionOptions, { caller, who }: Asker): z.infer<typeof sessionSchema> {
+  const { others, ...highest } = encodeRights(rightsOf(caller));
+  return { name: who, ...highest, ...(others.length > 0 && { others }), ...leading() };
+}
+
+export function replyWithSession(options: SessionOptions, { session, lastsMs, ...asker }: BegunSession) {
+  const headers = { "set-cookie": options.cookie(session, lastsMs / 1_000) };
+  return { status: 200, body: describeSession(options, asker), headers };
+}
+
+export function sessionRoutes(options: SessionOptions): readonly Route[] {
+  const { access, url, cookie, leading } = options;
   const common = { path: "/v1/session", rpc: null, answers: sessionSchema, query: nothing, status: 200 } as const;
   return [
     {
@@ -50,7 +61,7 @@ export function sessionRoutes({ access, url, rightsOf, cookie, leading }: Sessio
         is: "reply",
         reply: async (_, context) => {
           context.calls.admit("WhoAmI", {}, context.caller);
-          return { status: 200, body: about(context) };
+          return { status: 200, body: describeSession(options, context) };
         },
       },
     },
@@ -63,24 +74,23 @@ export function sessionRoutes({ access, url, rightsOf, cookie, leading }: Sessio
       body: z.strictObject({ link: z.string().max(4_000).describe("What stands behind #link= in its address.") }),
       answer: {
         is: "reply",
-        reply: async ({ link }) => {
-          const { session, ...asker } = access.login(String(link), url);
-          const headers = { "set-cookie": cookie(session, SESSION_MS / 1_000) };
-          return { status: 200, body: about(asker), headers };
-        },
+        reply: async ({ link }) => replyWithSession(options, access.login(String(link), url)),
       },
     },
     {
       ...common,
       method: "DELETE",
       name: "logOut",
-      says: "Logs out: the browser forgets the session.",
+      says: "Logs out: ends the session, and the browser forgets it.",
       answers: nothing,
       open: true,
       body: null,
       answer: {
         is: "reply",
-        reply: async () => ({ status: 200, body: {}, headers: { "set-cookie": cookie(null, 0) } }),
+        reply: async (_, { person }) => {
+          if (person) access.logOut(person);
+          return { status: 200, body: {}, headers: { "set-cookie": cookie(null, 0) } };
+        },
       },
     },
     {

@@ -2,16 +2,19 @@
  * Who may use the console: a link, which works once, becomes a session. `muster console` makes links for people who have proved who they are;
  * nobody else gets one.
  */
-import { randomBytes } from "node:crypto";
-import { closeSync, mkdirSync, openSync, readdirSync, rmSync, statSync } from "node:fs";
+import { hash, randomBytes } from "node:crypto";
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import type { Clock } from "../../../../shared/clock.ts";
+import { LONGEST_SESSION_MS } from "../../../../shared/config/oidc.ts";
 import { MusterError } from "../../../../shared/errors.ts";
-import { type Caller, LOCAL } from "../../../../shared/identity/caller.ts";
+import { type Bearer, type Caller, LOCAL } from "../../../../shared/identity/caller.ts";
 import { parseIdentity } from "../../../../shared/identity/identity.ts";
+import type { Logins } from "../../../access/logins.ts";
 import { OneTimeSecrets } from "../../../access/one-time-secrets.ts";
-import { type Person, personShape, readSigned, signText } from "./signed-text.ts";
+import type { LoginAttempt } from "../../logins/provider.ts";
+import { describePerson, newSessionId, type Person, personShape, readSigned, signText } from "./signed-text.ts";
 import type { Signer } from "./signer.ts";
 
 /** Time to walk to the other screen. */
@@ -20,14 +23,16 @@ const LINK_MS = 10 * 60_000;
 const MAX_LINKS = 1_000;
 /** A browser follows it at once; the clocks of two controllers may differ by some minutes. */
 const HANDOVER_MS = 5 * 60_000;
-/** A night shift. */
-export const SESSION_MS = 12 * 60 * 60_000;
+/** Time for a password and a second factor. It is shorter than a used attempt is remembered. */
+const ATTEMPT_MS = 10 * 60_000;
 
 export interface ConsoleAccessOptions {
   readonly signer: Signer;
   /** The controller's state folder. */
   readonly state: string;
   readonly clock: Pick<Clock, "wall">;
+  /** Left out in a rehearsal, where only the browser forgets a session. */
+  readonly logins?: Logins | undefined;
 }
 
 /** Somebody who has proved who they are. */
@@ -35,6 +40,12 @@ export interface Asker {
   readonly caller: Caller;
   /** As runs record it. */
   readonly who: string;
+}
+
+export interface BegunSession extends Asker {
+  /** The text of its cookie. */
+  readonly session: string;
+  readonly lastsMs: number;
 }
 
 const linkSchema = z.object({ ...personShape, untilMs: z.number() });
@@ -68,20 +79,55 @@ export class ConsoleAccess {
   }
 
   /** Uses the link up. `at`: this controller's address. Throws MusterError("no-session"). */
-  login(link: string, at: string): Asker & { readonly session: string } {
-    const { signer, clock } = this.#options;
-    const person = link.includes(".") ? this.#handedOver(link, at) : this.#links.redeem(link, clock.wall());
-    const { who, identity, key } = person;
-    const untilMs = clock.wall() + SESSION_MS;
-    return { session: signText(signer, { is: "session", who, identity, key, untilMs }), ...askerOf(person) };
+  login(link: string, at: string): BegunSession {
+    if (link.includes(".")) return this.#begin(this.#handedOver(link, at));
+    // The browser's logout must not end the session that has made the link.
+    return this.#begin({ ...this.#links.redeem(link, this.#options.clock.wall()), session: newSessionId() });
   }
 
-  /** Null if the text is no session, or an old one. */
+  beginSignedOn(caller: Bearer): BegunSession {
+    return this.#begin(describePerson(caller));
+  }
+
+  /** Null if the text is no session, or one that has ended. */
   read(text: string): (Asker & { readonly person: Person }) | null {
-    const session = readSigned(this.#options.signer, text, "session", this.#options.clock.wall());
-    if (!session) return null;
-    const { who, identity, key } = session;
-    return { ...askerOf(session), person: { who, identity, key } };
+    const { signer, clock, logins } = this.#options;
+    const signed = readSigned(signer, text, "session", clock.wall());
+    if (!signed || logins?.hasEnded(signed.session)) return null;
+    return { ...askerOf(signed), person: selectPerson(signed) };
+  }
+
+  /** Copies of the session stop working too. */
+  logOut({ who, session }: Person): void {
+    const { logins, clock } = this.#options;
+    if (session) logins?.endSession(session, clock.wall() + LONGEST_SESSION_MS, { who, atMs: clock.wall() });
+  }
+
+  /** Returns the text that the browser keeps while the person is at the provider. */
+  signAttempt(attempt: LoginAttempt): string {
+    const { signer, clock } = this.#options;
+    return signText(signer, { is: "attempt", ...attempt, untilMs: clock.wall() + ATTEMPT_MS });
+  }
+
+  /** Lets each attempt succeed once. Throws MusterError("no-session"). */
+  async finishAttempt<T>(text: string, finish: (attempt: LoginAttempt) => Promise<T>): Promise<T> {
+    const attempt = readSigned(this.#options.signer, text, "attempt", this.#options.clock.wall());
+    if (!attempt) throw new MusterError("no-session", "this browser has not begun a login here in the last 10 minutes");
+    const once = hash("sha256", attempt.state);
+    const used = new MusterError("no-session", "this answer of the provider was used already");
+    if (existsSync(join(this.#handovers, once))) throw used;
+    const finished = await finish(attempt);
+    if (!this.#note(once)) throw used;
+    return finished;
+  }
+
+  /** A session ends no later than the login from which it comes. */
+  #begin(given: Person): BegunSession {
+    const { signer, clock } = this.#options;
+    const person = selectPerson(given);
+    const untilMs = Math.min(clock.wall() + LONGEST_SESSION_MS, person.bearer?.untilMs ?? Number.POSITIVE_INFINITY);
+    const session = signText(signer, { is: "session", ...person, untilMs });
+    return { session, lastsMs: untilMs - clock.wall(), ...askerOf(person) };
   }
 
   #handedOver(text: string, at: string): Person {
@@ -117,7 +163,13 @@ export class ConsoleAccess {
   }
 }
 
-function askerOf({ who, identity, key }: Person): Asker {
+const selectPerson = ({ who, identity, key, bearer, session }: Person): Person => ({
+  ...{ who, identity, key, session },
+  ...(bearer && { bearer: { ...bearer, session } }),
+});
+
+function askerOf({ who, identity, key, bearer }: Person): Asker {
+  if (bearer) return { caller: bearer, who };
   if (identity === "") return { caller: LOCAL, who };
   const known = parseIdentity(identity);
   return { caller: known ? { is: "certified", identity: known, key } : { is: "stranger" }, who };
