@@ -14,6 +14,7 @@ interface Asked {
   readonly keepOn?: readonly string[] | undefined;
   readonly hasDeadline?: boolean;
   readonly inWindow?: boolean | undefined;
+  readonly at?: string | undefined;
 }
 
 /** Whatever else a definition calls a procedure may take something down. */
@@ -29,10 +30,11 @@ export function findJobNeed({
   keepOn,
   hasDeadline,
   inWindow,
+  at,
 }: Asked): JobNeed | null {
   if (powerOff || powerOn || keepOn?.length) return "power";
   if (hasDeadline) return "deadline";
-  if (inWindow && isDisruptive(verb)) return "window";
+  if ((inWindow || at) && isDisruptive(verb)) return "window";
   if (isVerbAmong(verb, ["drain", "return", "patch"])) return "hosts";
   return clusters && clusters.length !== 1 ? "clusters" : null;
 }

@@ -263,6 +263,12 @@ export const PLAN_OPTIONS = {
     says: "A start that resumes: the nodes that get its tasks. Default: all.",
     query: "task-node",
   },
+  at: {
+    kind: "text",
+    says: "Only under /v1/orders: take nothing down before this time, such as 2027-01-09T22:00:00Z. It implies inWindow.",
+    flag: "--at <time>",
+    help: 'wait in the controller until then: 22:00, "2027-01-09 22:00", or with a zone',
+  },
 } as const satisfies Record<string, PlanOption>;
 
 export type OptionName = keyof typeof PLAN_OPTIONS;

@@ -84,6 +84,7 @@ const OPTIONS_BY_VERB: Readonly<Record<OptionName, Row>> = {
   taskClusters:  [NONE,    NONE,    NONE,    NONE,    NONE,    YES,     NONE,    NONE],
   resumes:       [YES,     YES,     YES,     YES,     YES,     YES,     YES,     YES],
   taskNodes:     [NONE,    YES,     NONE,    NONE,    NONE,    NONE,    NONE,    NONE],
+  at:            [YES,     LACKS,   YES,     YES,     LACKS,   YES,     YES,     LACKS],
 };
 
 /** A definition's own procedure counts as a quiesce. */

@@ -30,6 +30,7 @@ import { findJob } from "../store/jobs/job-projection.ts";
 import { hasDeadline, mustFitRun } from "../store/jobs/scope.ts";
 import type { StoredState } from "../store/projection.ts";
 import type { StartJobRequest, StartRunRequest } from "./run-requests.ts";
+import type { CheckTickets } from "./site-checks/check-tickets.ts";
 
 export interface ApprovalsDependencies {
   readonly store: { readonly state: StoredState; write(log: string, event: object): Promise<void> };
@@ -42,6 +43,7 @@ export interface ApprovalsDependencies {
   readonly plan: (wants: RequestedChange) => Promise<{ readonly id: string; readonly plans: readonly Plan[] }>;
   /** Starts the change. Returns null if it has started, or else the refused plans. Throws plan-changed, and what starting throws. */
   readonly start: (wants: RequestedChange, pin: string, approval: GivenApproval) => Promise<readonly Plan[] | null>;
+  readonly checkTickets: CheckTickets;
   readonly onChange: () => void;
 }
 
@@ -79,8 +81,9 @@ export class Approvals implements ApprovalApi {
     if (wants.kind === "run") mustFitRun(wants.verb, wants.options);
     validateWindowOptions(wants);
     mustBeFree(wants);
+    const checking = this.#dependencies.checkTickets(wants);
     const { id, plans } = await plan(wants);
-    mustNotBeRefused(plans);
+    mustNotBeRefused(checking ? (await checking)(plans) : plans);
     if (pin !== "" && pin !== id) throw new MusterError("plan-changed", `the plan is ${id} now, not ${pin}`);
     const atMs = clock.wall();
     const standing = this.#known.get(id);

@@ -41,6 +41,7 @@ import { Planner } from "../runtime/planning/planner.ts";
 import { findRebootBlocker } from "../runtime/planning/reboot-check.ts";
 import { readClusterRecord } from "../runtime/read-cluster-record.ts";
 import { findOpenRun, RunRegistry } from "../runtime/run-registry.ts";
+import { createTicketCheck } from "../runtime/site-checks/check-tickets.ts";
 import type { AskSite } from "../runtime/site-checks/ask-site.ts";
 import type { JobThread } from "../runtime/thread/job-thread.ts";
 import { ClusterRegistry } from "../store/cluster-registry.ts";
@@ -173,7 +174,8 @@ export function connectParts(given: OrchestratorDependencies) {
   };
   const jobRegistry = new JobRegistry(shared);
   const planner = new Planner({ ...shared, jobRegistry });
-  const context = { ...shared, planner, jobRegistry, mayIssue, announce, mustLead: () => leadership.mustLead() };
+  const checkTickets = createTicketCheck(clusters, shared.askSite);
+  const context = { ...shared, planner, jobRegistry, mayIssue, announce, checkTickets, mustLead: () => leadership.mustLead() };
   const approved = approvalCheck(shared);
   const changes = new ChangeKeeper(context);
   const starter = new RunStarter({ ...context, changes, neighbours, mustBeApproved: approved.ofRun });

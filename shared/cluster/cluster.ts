@@ -3,6 +3,7 @@
 import type { Procedure } from "../definition/procedures.ts";
 import { memoizeLast } from "../memoize-last.ts";
 import type { RolloutDefaults } from "./rollout.ts";
+import type { TicketRule } from "./ticket.ts";
 import type { Windows } from "./windows.ts";
 
 /** A loaded cluster: the file's nodes in file order, with all defaults filled in. */
@@ -23,6 +24,8 @@ export interface Cluster {
   readonly approval?: readonly Procedure[];
   /** Muster starts the nodes that ran before their host rebooted. Missing if it does not. */
   readonly autostart?: true;
+  /** Missing if a change needs no ticket. */
+  readonly ticket?: TicketRule;
   readonly rollout?: RolloutDefaults;
   /** Missing if there is none. */
   readonly proxies?: readonly ClusterProxy[];

@@ -125,6 +125,7 @@ function validateCluster(definitions: Definitions, file: string, text: string, f
     options: options.values,
     ...(stated.length > 0 && { stated }),
     ...approvalOf(value),
+    ...(value.ticket && { ticket: value.ticket }),
     ...(value.autostart && { autostart: true }),
     ...(value.rollout && { rollout: value.rollout }),
     ...describeCluster(value),

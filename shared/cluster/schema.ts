@@ -10,6 +10,7 @@ import { LIMITS } from "../limits.ts";
 import { labelsSchema } from "./labels.ts";
 import { createProxiesSchema } from "./proxies.ts";
 import { rolloutSchema } from "./rollout.ts";
+import { ticketSchema } from "./ticket.ts";
 import { windowsSchema } from "./windows.ts";
 
 /** Cluster names become one token of a NATS subject and the first part of a run's id. */
@@ -58,6 +59,8 @@ export const clusterFileSchema = z.strictObject({
   needs: z.array(clusterName).max(LIMITS.needs, `name at most ${LIMITS.needs} clusters`).default([]),
   /** What a second person must approve before it starts: these procedures, or with `true` all. */
   approval: z.union([z.boolean(), z.array(z.enum(PROCEDURES))]).default(false),
+  /** The ticket that a change must name. Starts and the UPS need none. */
+  ticket: ticketSchema.optional(),
   /** Whether Muster starts the nodes that ran before their host rebooted. */
   autostart: z.boolean().default(false),
   /** Defaults for restarts, rolls and patches. */

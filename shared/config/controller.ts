@@ -62,7 +62,7 @@ export const controllerConfigSchema = z.strictObject({
   notifications: notificationsSchema.prefault({}),
   /** Where alerts of a cluster are silenced while a run moves there. Default: nowhere. */
   alertmanager: alertmanagerSchema.optional(),
-  /** By name: the checks that cluster files can require under `rollout`. */
+  /** By name: the checks that cluster files can require under `rollout` and `ticket`. */
   checks: siteChecksSchema.default({}),
   /** Single sign-on by OpenID Connect. Default: none. */
   oidc: oidcSchema.optional(),

@@ -10,7 +10,7 @@ const url = z
   .max(2_000);
 
 const checkSchema = z.strictObject({
-  /** It must answer a GET with 2xx. With `query`, the address of Prometheus. {cluster} stands for the cluster's name. */
+  /** It must answer a GET with 2xx. With `query`, the address of Prometheus. {cluster} stands for the cluster's name, and {ticket} for a ticket that it confirms. */
   url,
   /** PromQL. It must return at least one sample, and none that is 0 or NaN. */
   query: z.string().min(1).max(4_000).optional(),

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import protobuf from "protobufjs";
 import { z } from "zod";
 import type { Route } from "../../controller/api/http/routes/route.ts";
+import { signOnRoutes } from "../../controller/api/http/routes/sign-on-routes.ts";
 import { sessionRoutes } from "../../controller/api/http/routes/session-routes.ts";
 import { ROUTES } from "../../controller/api/http/routes/table.ts";
 import { watchRoutes } from "../../controller/api/http/routes/watch-routes.ts";
@@ -93,7 +94,8 @@ export function openApi(version: string): Schema {
     throw new TypeError("only the table is read");
   };
   const leading = unused as () => never;
-  const sessions = sessionRoutes({ access: null as never, url: "", rightsOf: unused, cookie: unused, leading });
+  const ofSessions = { access: null as never, url: "", rightsOf: unused, cookie: unused, leading };
+  const sessions = [...sessionRoutes(ofSessions), ...signOnRoutes(ofSessions, undefined)];
   const watching = watchRoutes({ leading, certificates: undefined, orchestrator: unused });
   const root = new protobuf.Root();
   protobuf.parse(readFileSync(new URL(FLEET, PROTO_FOLDER), "utf8"), root, { alternateCommentMode: true });

@@ -9,6 +9,7 @@ import { FleetIdentity } from "../../controller/access/fleet-identity.ts";
 import { ROLES } from "../../shared/roles.ts";
 import { openApi } from "../../controller/api/api-server.ts";
 import { type HttpServer, openHttp } from "../../controller/api/http/http-server.ts";
+import { signOnRoutes } from "../../controller/api/http/routes/sign-on-routes.ts";
 import { sessionRoutes } from "../../controller/api/http/routes/session-routes.ts";
 import { ROUTES } from "../../controller/api/http/routes/table.ts";
 import { watchRoutes } from "../../controller/api/http/routes/watch-routes.ts";
@@ -339,7 +340,7 @@ async function listAdmitted(may: (name: string) => Promise<boolean>): Promise<st
 }
 
 test("every call and every route has a row", () => {
-  const routes = [...ROUTES, ...sessionRoutes({} as never), ...watchRoutes({} as never)];
+  const routes = [...ROUTES, ...sessionRoutes({} as never), ...signOnRoutes({} as never, undefined), ...watchRoutes({} as never)];
   expect(Object.keys(HTTP).sort()).toEqual(routes.map(({ method, path }) => `${method} ${path}`).sort());
   expect(Object.keys(CALLS).sort()).toEqual(Object.keys(FleetClient.service).sort());
 });

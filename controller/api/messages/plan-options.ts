@@ -1,5 +1,6 @@
 /** The options of a plan to and from their message: the one conversion for flags, HTTP, gRPC and approvals. */
 
+import { z } from "zod";
 import { parseJson } from "../../../shared/document/parse-json.ts";
 import { MusterError, tryOr } from "../../../shared/errors.ts";
 import { LIMITS } from "../../../shared/limits.ts";
@@ -7,6 +8,8 @@ import { collectOptions, dropUnset, OPTION_ROWS, type OptionValues } from "../..
 import type { PlanOptions as OptionsMessage } from "../../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
 import { requireAtMost } from "../../../shared/wire/request-limits.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
+
+const START_TIME = z.iso.datetime({ offset: true });
 
 export function encodePlanOptions(
   options: PlanOptions | (Partial<OptionValues> & Pick<PlanOptions, "set">),
@@ -33,7 +36,10 @@ export function decodePlanOptions(message: OptionsMessage | null, all = false): 
       'name the job with up to 100 letters, digits and . : @ / + - _ ("patch" is taken)',
     );
   const wholeSite = message.wholeSite || (all && (message.powerOff || message.powerOn));
-  const given = Object.entries(dropUnset({ ...message, wholeSite })).map(([name, value]) =>
+  if (message.at && !START_TIME.safeParse(message.at).success)
+    throw new MusterError("bad-input", "at must be a time with its zone, such as 2027-01-09T22:00:00Z");
+  const inWindow = message.inWindow || Boolean(message.at);
+  const given = Object.entries(dropUnset({ ...message, wholeSite, inWindow })).map(([name, value]) =>
     name === "withinSeconds" ? ["withinMs", message.withinSeconds * 1000] : [name, value],
   );
   const set = parseOptionValues("set_json", setJson);

@@ -13,6 +13,7 @@ import { capitalize } from "../../../shared/text.ts";
 import { isHonoured } from "../../../shared/verbs.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { UsageError } from "../context/exit-codes.ts";
+import { parseStartTime } from "./parse-start-time.ts";
 import { suggestCommand } from "../suggest-command.ts";
 
 export interface PlanFlags extends Partial<Omit<OptionValues, "overrides" | "withinSeconds">> {
@@ -68,6 +69,7 @@ function buildFlag(option: PlanOption): Option {
   const built = new Option(flag, help);
   if (choices) return built.choices(choices);
   if (kind === "count") return built.argParser(flag.endsWith("<duration>") ? parseDeadline : parseCount);
+  if (flag.startsWith("--at ")) return built.argParser((text) => parseStartTime(text));
   if (/<(task|run)>$/.test(flag)) return built.argParser(parseOneName);
   if (kind !== "list") return built;
   const narrows = /^--(?:hosts|keep-on|nodes) <(\w+)/.exec(flag)?.[1];

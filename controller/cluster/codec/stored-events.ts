@@ -57,13 +57,15 @@ const EVENT_FIELDS: Readonly<Record<string, StoredFields>> = {
 };
 
 /** Stored types that are read as `order-created`. Their separate names keep a controller without that feature from leading. */
-const JOB_TYPES = /^(host|asking|task|window|deadline|power|download)-order-created$/;
+const JOB_TYPES = /^(host|asking|task|window|deadline|power|download|timed)-order-created$/;
 /** Events that a journal may contain before a run, only to keep a controller without that feature from leading. They record nothing. */
 const ANNOUNCEMENTS = /^(attended-run|rollout|tasks|changes)-announced$/;
 
 export function encodeEvent(event: object): object {
-  const { type, steps } = event as { readonly type: string; readonly steps?: readonly Fields[] };
+  const { type, steps, options } = event as { readonly type: string; readonly steps?: readonly Fields[]; readonly options?: Fields };
   const stored = encodeFields(event, EVENT_FIELDS[type]);
+  // A controller of 0.6 would not wait for the time.
+  if (type === "order-created" && options?.at) return { ...stored, type: "timed-order-created" };
   // A controller of 0.6 would take a download for a run, and could not finish the job.
   const hasDownload = type === "order-created" && steps?.some(({ verb }) => verb === "download");
   return hasDownload ? { ...stored, type: "download-order-created" } : stored;

@@ -63,7 +63,7 @@ export function validateWindowOptions({
 }): void {
   const { overrides, inWindow } = options;
   if (!(isDisruptive(verb) || isStartWithTasks(verb, options)) || !overrides.includes(WINDOW_RULE)) return;
-  if (inWindow)
+  if (inWindow && !options.at)
     throw new MusterError("bad-input", "--override window acts now and --in-window waits; give one of them");
   if (reason.trim() === "")
     throw new MusterError("bad-input", '--override window needs a reason for the journal; add --reason "..."');

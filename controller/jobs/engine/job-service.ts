@@ -7,6 +7,7 @@ import type { GivenApproval } from "../../cluster/approvals/approval.ts";
 import { validateWindowOptions } from "../../cluster/windows/window-rule.ts";
 import { type RequestedBefore, RequestKeys } from "../../runtime/execution/run-starter.ts";
 import type { StartJobRequest } from "../../runtime/run-requests.ts";
+import type { CheckTickets, TicketVerdict } from "../../runtime/site-checks/check-tickets.ts";
 import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import { type Job, listBatches, readSteps } from "../../store/jobs/job.ts";
 import { NO_CLUSTER } from "../../store/jobs/job-events.ts";
@@ -32,6 +33,7 @@ export interface JobServiceDependencies {
   readonly mustLead: () => void;
   /** Returns the request's approval, or null if no cluster needs a second person. Throws approval-needed, own-approval, approval-over. */
   readonly mustBeApproved: (request: StartJobRequest) => GivenApproval | null;
+  readonly checkTickets: CheckTickets;
 }
 
 type StartedJob = Awaited<ReturnType<JobApi["start"]>>;
@@ -59,16 +61,22 @@ export class JobService implements JobApi {
   request: JobApi["request"] = (id, request) => this.#dependencies.executor.request(id, request);
   plan: JobApi["plan"] = (clusters, verb, options) => this.#dependencies.plan({ clusters, verb, options });
 
-  start(request: StartJobRequest): Promise<StartedJob> {
+  async start(request: StartJobRequest): Promise<StartedJob> {
+    const { kinds, clusters, jobRegistry, checkTickets, mustLead } = this.#dependencies;
+    mustLead();
+    // This comes before the request takes its turn, so that a ticket system that hangs holds up no other job.
+    const isRepeated = request.key !== undefined && jobRegistry.findIdByKey(request.key) !== undefined;
+    const checking = isRepeated ? null : checkTickets(resolveScope(kinds, request, clusters.all()));
+    const addTicketVerdict = checking && (await checking);
     const started = this.#creating.then(() =>
       this.#keys.once(
         request,
         () => this.#findCreated(request),
-        () => this.#create(request),
+        () => this.#create(request, addTicketVerdict),
       ),
     );
     this.#creating = started.catch(() => undefined);
-    return started;
+    return await started;
   }
 
   /** Checks that the job's clusters are free for it. A job with a deadline waits for them instead. Throws not-found, run-open, in-order. */
@@ -89,7 +97,7 @@ export class JobService implements JobApi {
     return { ...job, answer: { job, plan: { id: "", verb: job.verb, steps, plans: [], warnings: [] } } };
   }
 
-  async #create(asked: StartJobRequest): Promise<StartedJob> {
+  async #create(asked: StartJobRequest, addTicketVerdict: TicketVerdict | null): Promise<StartedJob> {
     const { jobRegistry, executor, clock, mustLead, mustBeApproved } = this.#dependencies;
     const request = resolveScope(this.#dependencies.kinds, asked, this.#dependencies.clusters.all());
     const { clusters, pin, approval: _, ...about } = request;
@@ -100,7 +108,8 @@ export class JobService implements JobApi {
     const waits = waitsForWindows(request);
     if (waits) this.#mustNotWaitTwice(request);
     const approval = mustBeApproved(request);
-    const plan = await this.plan(clusters, about.verb, about.options);
+    const made = await this.plan(clusters, about.verb, about.options);
+    const plan = addTicketVerdict ? { ...made, plans: addTicketVerdict(made.plans) } : made;
     if (plan.plans.some(({ refused }) => refused.length > 0)) return { job: null, plan };
     if (pin !== "" && pin !== plan.id)
       throw new MusterError(

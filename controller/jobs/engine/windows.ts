@@ -6,6 +6,7 @@
 
 import { hash } from "node:crypto";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
+import { MusterError } from "../../../shared/errors.ts";
 import { isDisruptive } from "../../../shared/job-need.ts";
 import { memoizeLast } from "../../../shared/memoize-last.ts";
 import {
@@ -21,6 +22,7 @@ import type { Plan, PlannedPhase, PlanOptions, Refusal } from "../../cluster/pla
 import { sumSoaks } from "../../cluster/plan/rollout/soak-phases.ts";
 import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { typicalDuration } from "../../cluster/run/earlier/typical-duration.ts";
+import { describeLateness, formatStartTime, isLate, readStartTime } from "../../cluster/windows/start-time.ts";
 import {
   assumeDuration,
   evaluateWindow,
@@ -94,7 +96,7 @@ function findWaitReasons(job: Job, due: readonly JobStep[], situation: Situation
   const isAdmitted = !job.options.inWindow && !changesHosts(job.verb) && isFirst;
   if (isAdmitted) return waits;
   const lostRights = situation.rightsOf && findLostRights(job, job.clusters, situation.rightsOf);
-  if (!lostRights && job.options.overrides.includes(WINDOW_RULE)) return waits;
+  if (!lostRights && !job.options.at && job.options.overrides.includes(WINDOW_RULE)) return waits;
   const disruptive = new Set(due.filter(({ verb }) => isDisruptive(verb)).map(({ index }) => index));
   for (const batch of job.batches) {
     const steps = batch.steps.filter((i) => disruptive.has(i));
@@ -141,6 +143,10 @@ function findBatchWaitReason(job: Job, batch: Batch, situation: Situation): Wait
     const reason = `${unexpectedlyUp} was left out, has been down, and runs now. A resume goes on around it; to include it, abort and ask again`;
     return { rule: CLUSTER_CHANGED, reason };
   }
+  if (situation.wallMs < readStartTime(job.options))
+    return { reason: `Waiting for its time, ${formatStartTime(job.options, clusters)}` };
+  if (hasMissedItsTime(job, situation.wallMs))
+    return { rule: WINDOW_RULE, reason: `The job has not begun, and ${describeLateness(job.options, clusters)}. A resume begins it now` };
   const verdict = evaluateBatch(job, batch, situation);
   if (verdict.is === "never") return { rule: WINDOW_RULE, reason: `${verdict.why}. Apply wider windows, then resume` };
   if (verdict.is === "closed")
@@ -151,13 +157,21 @@ function findBatchWaitReason(job: Job, batch: Batch, situation: Situation): Wait
   return busy ? { reason: `Waiting for other work: ${busy.message}` } : null;
 }
 
+/** A person who has resumed the job after that, or has asked for it only then, knows that it is late. */
+const hasMissedItsTime = (job: Job, wallMs: number): boolean =>
+  isLate(job.options, wallMs) &&
+  !isLate(job.options, Math.max(job.startedAtMs, job.resumedAtMs)) &&
+  !job.batches.some((batch) => hasBegun(job, batch) && pickSteps(job, batch.steps).some(({ verb }) => isDisruptive(verb)));
+
 /**
  * Checks a batch against the windows of its clusters. If the job waits for windows, the expected duration of the batch
  * must fit too; otherwise an open window is enough.
  */
 function evaluateBatch(job: JobDraft, batch: Batch, situation: Situation): WindowVerdict {
-  const { wallMs, past, openJobs } = situation;
-  const needsWindow = pickSteps(job, batch.steps).some(({ verb }) => isDisruptive(verb));
+  const { past, openJobs } = situation;
+  const wallMs = Math.max(situation.wallMs, readStartTime(job.options));
+  const isWaived = Boolean(job.options.at) && job.options.overrides.includes(WINDOW_RULE);
+  const needsWindow = !isWaived && pickSteps(job, batch.steps).some(({ verb }) => isDisruptive(verb));
   const clusters = needsWindow ? findClusters(batch, situation).filter(({ windows }) => windows) : [];
   if (!job.options.inWindow || clusters.length === 0) return evaluateWindow(clusters, 0, wallMs);
   const measured = estimateBatch(job, batch, past, openJobs);
@@ -195,16 +209,26 @@ export function reviewWindows(
   const draft = { id: "", verb, steps: readSteps(steps), options };
   const warnings = new Set(planned.warnings);
   let { plans } = planned;
-  let waitsForWindow = false;
+  // A resume repeats the time of its job, which may have passed.
+  const isTimed = Boolean(options.at) && !(options.resumes && readStartTime(options) <= situation.wallMs);
+  let waitsForWindow = isTimed;
+  if (isTimed) {
+    const clusters = plans.flatMap(({ cluster }) => situation.clusters.get(cluster)?.cluster ?? []);
+    if (isLate(options, situation.wallMs))
+      throw new MusterError("bad-input", `the job cannot wait, because ${describeLateness(options, clusters)}`);
+    warnings.add(`Waits until ${formatStartTime(options, clusters)}, then checks again.`);
+  }
   for (const batch of batches) {
     const verdict = evaluateBatch(draft, batch, situation);
     if (verdict.is === "open") continue;
-    if (waits && verdict.is === "closed") {
+    if (waits && !isTimed && verdict.is === "closed") {
       waitsForWindow = true;
       warnings.add(`Waits until ${verdict.opens}, then checks again: ${verdict.why}.`);
     } else if (!plans.some(({ refused }) => refused.some(({ rule }) => rule === WINDOW_RULE))) {
       const name = findClusters(batch, situation).find(({ windows }) => windows)?.name;
-      const refuse = (plan: Plan): Plan => ({ ...plan, refused: [...plan.refused, refuseByWindow(verdict, verb)] });
+      const refusal = refuseByWindow(verdict, verb);
+      const ofTime = { ...refusal, message: `at the time of --at, ${refusal.message}`, passesWhen: "--at names a time in a window" };
+      const refuse = (plan: Plan): Plan => ({ ...plan, refused: [...plan.refused, isTimed ? ofTime : refusal] });
       plans = plans.map((plan) => (plan.cluster === name ? refuse(plan) : plan));
     }
   }

@@ -22,9 +22,11 @@ export class RefusedError extends MusterError {
   readonly retryAfterMs: number;
   /** Whether the service would refuse any other request too. */
   readonly isOverloaded: boolean;
+  readonly httpStatus: number;
 
   constructor(message: string, { status, headers }: Response) {
     super("not-delivered", message);
+    this.httpStatus = status;
     this.isOverloaded = status === 429 || status === 503;
     const after = headers.get("retry-after") ?? "";
     // Retry-After gives seconds or a date. A date is compared with the service's own clock.

@@ -29,6 +29,7 @@ import type { Leadership } from "../leadership.ts";
 import type { Planner } from "../planning/planner.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import type { RunRecord, StartRunRequest } from "../run-requests.ts";
+import type { CheckTickets } from "../site-checks/check-tickets.ts";
 import type { ExecutorRegistry } from "./executor-registry.ts";
 import type { Neighbours } from "./neighbours.ts";
 
@@ -57,6 +58,7 @@ export interface RunStarterDependencies {
   };
   /** Returns the run's approval, or null if it needs no second person. Throws approval-needed, own-approval, approval-over. */
   readonly mustBeApproved: (request: StartRunRequest) => GivenApproval | null;
+  readonly checkTickets: CheckTickets;
   readonly log: Logger;
 }
 
@@ -107,6 +109,10 @@ export class RunStarter {
 
   async #start(request: StartRunRequest): Promise<StartedRun> {
     const { leadership, store, clusters, runs, planner, jobRegistry, mustBeApproved } = this.#dependencies;
+    leadership.mustLead();
+    // This comes before the cluster is claimed, so that a ticket system that hangs holds up no other request.
+    const checking = request.parentJob ? null : this.#dependencies.checkTickets({ ...request, clusters: [request.cluster] });
+    const addTicketVerdict = checking && (await checking);
     const lease = leadership.mustLead();
     if (!request.parentJob) mustFitRun(request.verb, request.options);
     if (!request.parentJob) validateWindowOptions(request);
@@ -146,7 +152,8 @@ export class RunStarter {
       ]);
       // A job checks windows before each batch, and finishes a batch that it has begun. One with a deadline has no batches.
       const isOfBatch = request.parentJob && !jobRegistry.find(request.parentJob.id)?.deadline;
-      const plan = isOfBatch ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : made;
+      const [checked = made] = addTicketVerdict?.([made]) ?? [];
+      const plan = isOfBatch ? { ...made, refused: made.refused.filter(({ rule }) => rule !== WINDOW_RULE) } : checked;
       if (plan.refused.length > 0) return { run: null, plan };
       const record = approval?.is === "autostart" && selectStartable(readDesiredState(store.state, name));
       const refused = record ? refuseStoppedSinceTry(record, plan) : [];

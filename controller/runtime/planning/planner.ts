@@ -39,6 +39,7 @@ import type { PresenceCollector } from "../agents/presence-collector.ts";
 import type { ProbeScheduler } from "../agents/probe-scheduler.ts";
 import type { Leadership } from "../leadership.ts";
 import type { RunRegistry } from "../run-registry.ts";
+import { describeTicket } from "../site-checks/check-tickets.ts";
 import { type AskSite, connectSiteChecks } from "../site-checks/ask-site.ts";
 import { addSiteAnswers } from "../site-checks/plan-site-checks.ts";
 import type { JobThread } from "../thread/job-thread.ts";
@@ -136,7 +137,7 @@ export class Planner {
         findUpsStart(jobRegistry.openJobs, name) && findUpsStart(jobRegistry.openJobs, other)?.id,
     };
     // Only a job can wait for a window, but a plan may show what it would wait for, so `inWindow` is not refused here.
-    mustFitRun(verb, { ...options, inWindow: false });
+    mustFitRun(verb, { ...options, inWindow: false, at: "" });
     await awaitRest(clock, runs.all(name)[0], options, () =>
       this.observeNodes(name, undefined, undefined, { verb, options }),
     );
@@ -202,7 +203,7 @@ export class Planner {
         ...(isAlone && plan.refused.length === 0 ? warnOfUnusedOverrides(plan) : []),
         ...warnings.map((warning) => `${file}: ${warning}`),
       ],
-      notes: [...notNewest(known), ...versionGaps(observations, hosts, VERSION), ...plan.notes],
+      notes: [...(isForPerson ? describeTicket(known.cluster, verb) : []), ...notNewest(known), ...versionGaps(observations, hosts, VERSION), ...plan.notes],
     };
   }
 

@@ -98,7 +98,7 @@ function validateDeadline(verb: Verb, options: PlanOptions): void {
   const { withinMs, inWindow } = options;
   if (withinMs === undefined || isUnattendedRequest(options)) return;
   if (!isHonoured("withinSeconds", verb)) throw new MusterError("bad-input", `--within is for stop, not for ${verb}`);
-  if (inWindow) throw new MusterError("bad-input", "--within acts now and --in-window waits; give one of them");
+  if (inWindow) throw new MusterError("bad-input", `--within acts now and ${options.at ? "--at" : "--in-window"} waits; give one of them`);
   if (withinMs > LIMITS.withinSeconds * 1000)
     throw new MusterError("bad-input", `--within is at most ${LIMITS.withinSeconds / 3600}h`);
 }
@@ -107,7 +107,7 @@ const USE_A_JOB = "start one with this cluster: StartOrder, or POST /v1/orders";
 const ONLY_A_JOB: Partial<Record<JobNeed, string>> = {
   power: "a single run switches no power; use PlanOrder or /v1/orders, also for one cluster",
   deadline: `a single run has no deadline; ${USE_A_JOB}`,
-  window: `a single run never waits for a window; ${USE_A_JOB}`,
+  window: `a single run never waits for a window or a time; ${USE_A_JOB}`,
 };
 
 /**

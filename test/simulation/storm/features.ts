@@ -85,6 +85,7 @@ export const OPTIONS_DRAWN_BY: Readonly<Record<OptionName, DrawnBy>> = {
   parallel: "patches",
   withinSeconds: "deadlines",
   inWindow: "windows",
+  at: "windows",
   nodes: "jobs",
   ifNeeded: "jobs",
   manual: "attended",

@@ -4,6 +4,9 @@
  */
 import type { Plan, Refusal } from "../plan-types.ts";
 
+/** It is checked only when a change starts, because a plan has no ticket. */
+export const TICKET_RULE = "ticket";
+
 export interface Override {
   readonly rule: string;
   /** The node for which the rule is waived. Null means every node. */
@@ -41,7 +44,7 @@ export function warnOfUnusedOverrides({
   overridden,
   overrides = [],
 }: Pick<Plan, "overridden" | "overrides">): string[] {
-  const used = new Set(overridesOf({ overridden }).map(({ rule }) => rule));
+  const used = new Set([TICKET_RULE, ...overridesOf({ overridden }).map(({ rule }) => rule)]);
   return overrides
     .filter((text) => !used.has(parseOverride(text, false).rule))
     .map(

@@ -45,6 +45,8 @@ export interface SiteAnswer {
   readonly failure: string | null;
   readonly waitsMs: number;
   readonly isMissing?: true;
+  /** The service works, and says no. */
+  readonly isRejected?: true;
   readonly isRehearsed?: true;
 }
 

@@ -11,6 +11,8 @@ import { drawWindows } from "./draw-windows.ts";
 const BOUND_VERBS = ["stop", "restart", "roll", "quiesce", "drain", "patch"];
 /** Controllers' clocks differ, and a plan takes a moment. */
 const SLACK_MS = 60_000;
+/** `--at` names a time this far ahead, if the window then has room. */
+const [AHEAD_MS, ROOM_MS] = [90_000, 1_200_000];
 const HOUR_MS = 3_600_000;
 
 /** A pause says so, and so does a plan that only the window refuses and that names no other step. */
@@ -66,10 +68,18 @@ export const windows: Feature = {
           site.fault(`window: ${log} began at ${new Date(event.atMs).toISOString()}, outside the windows`);
         begun.add(piece);
       });
+      stage.witness.onEvent.add((log, _n, event) => {
+        if (event.type !== "run-created" || !event.options?.at || !BOUND_VERBS.includes(event.plan.verb)) return;
+        if (event.atMs < Date.parse(event.options.at) - SLACK_MS) site.fault(`time: ${log} began before ${event.options.at}`);
+      });
       const isPausedElsewhere = ({ run }: { readonly run: Run }): boolean =>
         run.status.is === "paused" && run.cluster.name !== site.main.name;
       return {
         addFlags({ verb, words }, draw) {
+          const mayWait = verb !== "quiesce" && !words.some((word) => /--(manual|step|within)$/.test(word));
+          const staysOpen = isOpen(readWall()) && isOpen(readWall() + ROOM_MS);
+          if (BOUND_VERBS.includes(verb) && verb !== "patch" && mayWait && staysOpen && draw.chance(0.3))
+            words.push("--at", new Date(readWall() + AHEAD_MS).toISOString());
           if (!BOUND_VERBS.includes(verb) || (isOpen(readWall()) && verb !== "patch")) return;
           const way = draw.pick(["wait", "in-window", "override", verb === "patch" ? "in-window" : "wait"]);
           if (way === "override") words.push("--override", "window", "--reason", "emergency");
