@@ -249,7 +249,8 @@ const catalogue = {
   },
   "no-session": {
     status: status.UNAUTHENTICATED,
-    remedy: "Log in again: muster login, or muster console for a browser. A program needs a valid token or certificate.",
+    remedy:
+      "Log in again: muster login, or muster console for a browser. A program needs a valid token or certificate.",
   },
   "provider-away": {
     status: status.UNAVAILABLE,

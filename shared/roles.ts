@@ -32,7 +32,9 @@ export function mayAct(rights: Rights, needed: Role, cluster: string | null): bo
 export const listClusters = (rights: Rights): readonly string[] | null => joinClusters(listGrants(rights));
 
 const joinClusters = (grants: readonly Grant[]): string[] | null =>
-  grants.some(({ clusters }) => clusters === null) ? null : [...new Set(grants.flatMap(({ clusters }) => clusters ?? []))];
+  grants.some(({ clusters }) => clusters === null)
+    ? null
+    : [...new Set(grants.flatMap(({ clusters }) => clusters ?? []))];
 
 /** Allows what any of them allows, and nothing more. Null if there are none. */
 export function combineRights(all: readonly (Rights | null)[]): Rights | null {

@@ -56,6 +56,7 @@ const ENTRIES = [
   "agent/main.ts",
   "controller/main.ts",
   "controller/cli/main.ts",
+  "shared/client/source/client.ts",
   ...sources.filter((file) => /^shared\/products\/[^/]+\/(parsers\/index|program|inspections\/.*)\.ts$/.test(file)),
 ];
 

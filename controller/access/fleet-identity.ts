@@ -14,6 +14,7 @@ import { joinedFiles } from "../../shared/identity/own-certificates.ts";
 import type { Logger } from "../../shared/log.ts";
 import { sanitize } from "../../shared/parsers/sanitize.ts";
 import { replaceFileSync } from "../../shared/replace-file.ts";
+import { combineRights, mayAct, type Rights, type Role } from "../../shared/roles.ts";
 import { type AuditEntry, AuditQueue } from "./audit-queue.ts";
 import type { HostTokenRequest } from "./invitations.ts";
 import { formatTokenId, HostTokens, type Invitation, Invitations, type UnusedToken } from "./invitations.ts";
@@ -21,7 +22,6 @@ import { LastUse } from "./last-use.ts";
 import { type Login, Logins, nameActor } from "./logins.ts";
 import { type MemberList, openMemberList } from "./member-list.ts";
 import { admit, type By, isRoot, type Member, memberId, remove, rightsOfActor } from "./members.ts";
-import { combineRights, mayAct, type Rights, type Role } from "../../shared/roles.ts";
 
 export interface Joining {
   readonly secret: string;
@@ -93,8 +93,11 @@ export class FleetIdentity {
 
   /** The API tokens, and the people's certificates that have an expiry. */
   listExpiring() {
-    return [...this.members.all.values(), ...this.logins.all].flatMap(({ kind, name, role, clusters, untilMs, removed }) =>
-      (kind === "user" || kind === "token") && role && untilMs && !removed ? [{ kind, name, role, clusters, untilMs }] : [],
+    return [...this.members.all.values(), ...this.logins.all].flatMap(
+      ({ kind, name, role, clusters, untilMs, removed }) =>
+        (kind === "user" || kind === "token") && role && untilMs && !removed
+          ? [{ kind, name, role, clusters, untilMs }]
+          : [],
     );
   }
 
@@ -205,7 +208,10 @@ export class FleetIdentity {
     const isRepeated = invitation.count !== undefined && before !== undefined;
     if (!isRepeated)
       this.members.merge([
-        expiringAt(admit(this.members.all, identity, keyFingerprint(certificate), rights, { who, atMs: nowMs }), invitation.expiresMs),
+        expiringAt(
+          admit(this.members.all, identity, keyFingerprint(certificate), rights, { who, atMs: nowMs }),
+          invitation.expiresMs,
+        ),
       ]);
     this.#record("join", invitation, { who: invitation.name, atMs: nowMs }, secret);
     return {
@@ -235,7 +241,13 @@ export class FleetIdentity {
   }
 
   /** `clusters` or `untilMs` undefined: the same as before. `untilMs` null: it never expires. Throws MusterError("not-found"). */
-  setRole(name: string, role: Role, clusters: readonly string[] | null | undefined, by: By, untilMs?: number | null): Member {
+  setRole(
+    name: string,
+    role: Role,
+    clusters: readonly string[] | null | undefined,
+    by: By,
+    untilMs?: number | null,
+  ): Member {
     const member = this.members.all.get(memberId({ kind: "user", name }));
     if (!member || member.removed)
       throw new MusterError(
@@ -245,7 +257,10 @@ export class FleetIdentity {
           : `no user ${name} belongs to this fleet: see muster members and muster token list`,
       );
     const rights = { role, clusters: clusters === undefined ? member.clusters : clusters };
-    const changed = expiringAt(admit(this.members.all, member, member.key, rights, by), untilMs === undefined ? member.untilMs : untilMs);
+    const changed = expiringAt(
+      admit(this.members.all, member, member.key, rights, by),
+      untilMs === undefined ? member.untilMs : untilMs,
+    );
     this.members.merge([changed]);
     this.#record("set-role", changed, by);
     return changed;
@@ -341,7 +356,8 @@ export class FleetIdentity {
   }
 }
 
-const expiringAt = (member: Member, untilMs: number | null | undefined): Member => (untilMs ? { ...member, untilMs } : member);
+const expiringAt = (member: Member, untilMs: number | null | undefined): Member =>
+  untilMs ? { ...member, untilMs } : member;
 
 /** Names that a reader would take for the same. */
 const foldName = (name: string): string => sanitize(name).normalize("NFKC").trim().toLowerCase();

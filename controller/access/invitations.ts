@@ -3,8 +3,8 @@ import { z } from "zod";
 import { readDuration } from "../../shared/duration-text.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { IDENTITY_KINDS } from "../../shared/identity/identity.ts";
-import { OneTimeSecrets } from "./one-time-secrets.ts";
 import { ROLES } from "../../shared/roles.ts";
+import { OneTimeSecrets } from "./one-time-secrets.ts";
 
 /** Time to walk to the other terminal. */
 export const GOOD_FOR_MS = 15 * 60_000;

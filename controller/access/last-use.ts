@@ -11,7 +11,7 @@ import { LAST_USE } from "../../shared/subjects.ts";
 /** Prometheus calls every few seconds, and each write waits for the disk. */
 const SAVE_EVERY_MS = 60_000;
 
-const schema = z.array(z.tuple([z.string(), z.number()]));
+export const lastUseSchema = z.array(z.tuple([z.string(), z.number()]));
 
 export class LastUse {
   readonly #file: string;
@@ -59,6 +59,6 @@ export class LastUse {
   }
 
   #merge(text: string): void {
-    for (const [id, atMs] of schema.parse(JSON.parse(text))) this.record(id, atMs);
+    for (const [id, atMs] of lastUseSchema.parse(JSON.parse(text))) this.record(id, atMs);
   }
 }

@@ -142,7 +142,10 @@ export class Logins {
       this.#save(changed, isPresent ? "set-role" : "join", { who: name, atMs: nowMs });
     }
     if (groups.length === 0)
-      throw new MusterError("not-allowed", `${name} is in none of the groups that oidc.groups in controller.yaml names`);
+      throw new MusterError(
+        "not-allowed",
+        `${name} is in none of the groups that oidc.groups in controller.yaml names`,
+      );
     return { is: "bearer", kind: "sso", name, key, groups };
   }
 

@@ -52,7 +52,11 @@ async function exchange<Entry extends Member<string>>(bus: Bus, all: Exchanged<E
 }
 
 /** If another controller changed the same member at once, one of the two changes counts everywhere, with a version of its own. */
-async function add<Entry extends Member<string>>(bus: Bus, { members, fleet }: Exchanged<Entry>, member: Entry): Promise<void> {
+async function add<Entry extends Member<string>>(
+  bus: Bus,
+  { members, fleet }: Exchanged<Entry>,
+  member: Entry,
+): Promise<void> {
   const subject = memberSubject(fleet, member.kind, member.name, member.version);
   if ((await bus.create(subject, encode(member))) === "created") return;
   const stored = await bus.last(JOURNAL_STREAM, subject);
@@ -66,4 +70,5 @@ async function add<Entry extends Member<string>>(bus: Bus, { members, fleet }: E
 }
 
 const encode = (member: Member<string>) => Buffer.from(JSON.stringify(member));
-const decode = <Entry extends Member<string>>({ schema }: MemberList<Entry>, bytes: Uint8Array): Entry => schema.parse(JSON.parse(Buffer.from(bytes).toString("utf8")));
+const decode = <Entry extends Member<string>>({ schema }: MemberList<Entry>, bytes: Uint8Array): Entry =>
+  schema.parse(JSON.parse(Buffer.from(bytes).toString("utf8")));

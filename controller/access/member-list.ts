@@ -6,8 +6,8 @@ import { z } from "zod";
 import { MusterError } from "../../shared/errors.ts";
 import { IDENTITY_KINDS } from "../../shared/identity/identity.ts";
 import { replaceFileSync } from "../../shared/replace-file.ts";
-import { type Member, memberId, newer } from "./members.ts";
 import { ROLES } from "../../shared/roles.ts";
+import { type Member, memberId, newer } from "./members.ts";
 
 const fingerprint = z.string().regex(/^[0-9a-f]{64}$/);
 export const memberSchema = z.object({

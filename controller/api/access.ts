@@ -8,10 +8,10 @@ import { MusterError, NotLeaderError } from "../../shared/errors.ts";
 import type { Admission } from "../../shared/grpc/admission.ts";
 import { type Bearer, type Caller, callerText, nameOf } from "../../shared/identity/caller.ts";
 import type { Identity } from "../../shared/identity/identity.ts";
+import { listClusters, mayAct, type Rights, ROLES, type Role } from "../../shared/roles.ts";
 import { readVerb, takesHosts } from "../../shared/verbs.ts";
 import type { FleetMethod } from "../../shared/wire/fleet-client.ts";
 import type { PlanOptions } from "../../shared/wire/generated/muster/controller/v1/PlanOptions.ts";
-import { listClusters, mayAct, type Rights, ROLES, type Role } from "../../shared/roles.ts";
 import type { Approval } from "../cluster/approvals/approval.ts";
 import { isSamePerson } from "../cluster/approvals/second-person.ts";
 import { listRebootNeighbours } from "../cluster/plan/reboots.ts";
@@ -123,8 +123,12 @@ function explainNoRights({ findExpiry }: AccessRules, caller: Caller): MusterErr
     return new MusterError("no-session", `${callerText(caller)} ${ended}`);
   }
   const expiredMs = caller.is === "certified" ? findExpiry?.(caller.identity) : undefined;
-  if (expiredMs === undefined) return new MusterError("not-allowed", `${callerText(caller)} is not a user of this fleet`);
-  return new MusterError("not-allowed", `the certificate of ${callerText(caller)} expired at ${new Date(expiredMs).toISOString()}`);
+  if (expiredMs === undefined)
+    return new MusterError("not-allowed", `${callerText(caller)} is not a user of this fleet`);
+  return new MusterError(
+    "not-allowed",
+    `the certificate of ${callerText(caller)} expired at ${new Date(expiredMs).toISOString()}`,
+  );
 }
 
 const admitted = new WeakMap<object, { readonly caller: Caller; readonly rights: Rights | null }>();
@@ -151,11 +155,7 @@ export function fleetAdmission(orchestrator: Orchestrator | null, rules: AccessR
     if ("who" in request) request.who = provenName(caller, String(request.who));
     mayGoWithout(caller, request);
     if (orchestrator && approval && method === "Approve")
-      mustProvePerson(
-        caller,
-        { who: approval.wants.who, clusters: listAffected(orchestrator, approval.wants) },
-        rules,
-      );
+      mustProvePerson(caller, { who: approval.wants.who, clusters: listAffected(orchestrator, approval.wants) }, rules);
   };
 }
 
@@ -325,7 +325,10 @@ function mustProvePerson(
     );
   const isRequester = listNames(who).some((one) => listNames(approver).some((other) => isSamePerson(one, other)));
   if (isRequester && !isSamePerson(who, approver))
-    throw new MusterError("own-approval", `${who}, who has asked for it, is a login of ${approver}, so somebody else must approve it`);
+    throw new MusterError(
+      "own-approval",
+      `${who}, who has asked for it, is a login of ${approver}, so somebody else must approve it`,
+    );
   const rights = rightsNow(who);
   if (!rights || !clusters.every((cluster) => mayAct(rights, "operator", cluster)))
     throw new MusterError("not-allowed", `${who}, who asked for it, is no operator of ${clusters.join(", ")} any more`);

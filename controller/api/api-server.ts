@@ -19,6 +19,7 @@ import type { Caller } from "../../shared/identity/caller.ts";
 import type { Certificates } from "../../shared/identity/certificates.ts";
 import { IDENTITY_KINDS } from "../../shared/identity/identity.ts";
 import type { Logger } from "../../shared/log.ts";
+import type { Rights } from "../../shared/roles.ts";
 import { FLEET_SERVICE, FleetClient } from "../../shared/wire/fleet-client.ts";
 import type { DiagnoseRequest } from "../../shared/wire/generated/muster/controller/v1/DiagnoseRequest.ts";
 import type { Diagnosis } from "../../shared/wire/generated/muster/controller/v1/Diagnosis.ts";
@@ -28,7 +29,6 @@ import { PROTO_FOLDER } from "../../shared/wire/load-proto.ts";
 import { hasExpired } from "../access/expiry.ts";
 import type { FleetIdentity } from "../access/fleet-identity.ts";
 import { memberId, rightsOf } from "../access/members.ts";
-import type { Rights } from "../../shared/roles.ts";
 import type { Peers } from "../runtime/replication/peers.ts";
 import { type AccessRules, fleetAdmission, rightsOfCaller } from "./access.ts";
 import { fleetHandlers } from "./fleet-service.ts";
@@ -150,11 +150,16 @@ export async function openApi(options: ApiOptions): Promise<Api> {
   };
 }
 
-function createAccessRules(fleet: FleetIdentity | null, certificates: Certificates | undefined, clock: Clock): AccessRules {
+function createAccessRules(
+  fleet: FleetIdentity | null,
+  certificates: Certificates | undefined,
+  clock: Clock,
+): AccessRules {
   if (!fleet) return { rightsOf: null, rightsNow: () => null };
   return {
     // An authority of the operator's own may serve several fleets.
-    rightsOf: (person, key) => (person.fleet === certificates?.identity.fleet ? rightsOf(fleet.members.all, person, key) : null),
+    rightsOf: (person, key) =>
+      person.fleet === certificates?.identity.fleet ? rightsOf(fleet.members.all, person, key) : null,
     rightsOfBearer: (caller) => fleet.logins.rightsOfCaller(caller, clock.wall()),
     findExpiry: (person) => {
       const member = fleet.members.all.get(memberId(person));

@@ -13,13 +13,13 @@ import { natsOf } from "../../shared/identity/nats-servers.ts";
 import { ownCertificates } from "../../shared/identity/own-certificates.ts";
 import type { Logger } from "../../shared/log.ts";
 import { loginsOf } from "../../shared/subjects.ts";
-import { openLogins } from "../api/logins/open-logins.ts";
 import { FleetIdentity } from "../access/fleet-identity.ts";
 import { exchangeMembers } from "../access/member-exchange.ts";
 import { keepNatsUsers, knowsUser } from "../access/nats-users-file.ts";
 import { type Api, openApi } from "../api/api-server.ts";
 import type { HttpServer } from "../api/http/http-server.ts";
 import { webConsole } from "../api/http/web-console.ts";
+import { openLogins } from "../api/logins/open-logins.ts";
 import type { Doctor } from "../doctor/doctor.ts";
 import { Peers } from "../runtime/replication/peers.ts";
 
@@ -91,7 +91,12 @@ export async function openFleet(
     share: async (bus) => {
       await exchangeMembers(bus, { members, fleet: certificates.identity.fleet }, log, signal);
       if (waits) await keepUsers();
-      await exchangeMembers(bus, { members: fleet.logins.list, fleet: loginsOf(certificates.identity.fleet) }, log, signal);
+      await exchangeMembers(
+        bus,
+        { members: fleet.logins.list, fleet: loginsOf(certificates.identity.fleet) },
+        log,
+        signal,
+      );
       fleet.lastUse.share(bus, signal);
     },
   };

@@ -41,8 +41,8 @@ import { Planner } from "../runtime/planning/planner.ts";
 import { findRebootBlocker } from "../runtime/planning/reboot-check.ts";
 import { readClusterRecord } from "../runtime/read-cluster-record.ts";
 import { findOpenRun, RunRegistry } from "../runtime/run-registry.ts";
-import { createTicketCheck } from "../runtime/site-checks/check-tickets.ts";
 import type { AskSite } from "../runtime/site-checks/ask-site.ts";
+import { createTicketCheck } from "../runtime/site-checks/check-tickets.ts";
 import type { JobThread } from "../runtime/thread/job-thread.ts";
 import { ClusterRegistry } from "../store/cluster-registry.ts";
 import { EventStore } from "../store/event-store.ts";
@@ -57,7 +57,7 @@ export interface OrchestratorDependencies {
   /** Default: no power devices. */
   readonly power?: PowerSetup;
   /** Null or left out where there are no members, as in a rehearsal. */
-  readonly fleet?: Pick<FleetIdentity, "members" | "audit"> | null;
+  readonly fleet?: Pick<FleetIdentity, "members" | "audit" | "rightsOfActor" | "listExpiring"> | null;
   readonly probeScheduler: ProbeScheduler;
   readonly observations: ObservationStore;
   /** Without it, only heartbeats show which agents are there. */
@@ -175,7 +175,15 @@ export function connectParts(given: OrchestratorDependencies) {
   const jobRegistry = new JobRegistry(shared);
   const planner = new Planner({ ...shared, jobRegistry });
   const checkTickets = createTicketCheck(clusters, shared.askSite);
-  const context = { ...shared, planner, jobRegistry, mayIssue, announce, checkTickets, mustLead: () => leadership.mustLead() };
+  const context = {
+    ...shared,
+    planner,
+    jobRegistry,
+    mayIssue,
+    announce,
+    checkTickets,
+    mustLead: () => leadership.mustLead(),
+  };
   const approved = approvalCheck(shared);
   const changes = new ChangeKeeper(context);
   const starter = new RunStarter({ ...context, changes, neighbours, mustBeApproved: approved.ofRun });

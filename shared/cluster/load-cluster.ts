@@ -124,8 +124,7 @@ function validateCluster(definitions: Definitions, file: string, text: string, f
     needs: value.needs,
     options: options.values,
     ...(stated.length > 0 && { stated }),
-    ...approvalOf(value),
-    ...(value.ticket && { ticket: value.ticket }),
+    ...readChangeControl(value),
     ...(value.autostart && { autostart: true }),
     ...(value.rollout && { rollout: value.rollout }),
     ...describeCluster(value),
@@ -155,9 +154,9 @@ const describeCluster = ({
   ...(description && { description }),
 });
 
-function approvalOf({ approval }: ClusterFile): Pick<Cluster, "approval"> {
+function readChangeControl({ approval, ticket }: ClusterFile): Pick<Cluster, "approval" | "ticket"> {
   const named = approval === true ? PROCEDURES : approval || [];
-  return named.length > 0 ? { approval: named } : {};
+  return { ...(named.length > 0 && { approval: named }), ...(ticket && { ticket }) };
 }
 
 function clusterNode(name: string, node: ClusterFile["nodes"][string], definition: Definition): ClusterNode {

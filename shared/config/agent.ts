@@ -11,7 +11,10 @@ import { endpointSchema, natsSchema, productsSchema, rehearsalSchema, tlsSchema 
 const hostCommandSchema = z
   .array(z.string().max(1000))
   .max(64)
-  .refine(([program]) => program?.startsWith("/"), "begin with the program's full path: [/usr/bin/systemctl, reboot]")
+  .refine(
+    ([program]) => program?.startsWith("/"),
+    "begin with the program's full path, which command -v PROGRAM prints",
+  )
   .optional();
 const WEEK_MS = 7 * 24 * 3_600_000;
 const deadlineSchema = durationSchema.refine((ms) => ms > 0 && ms <= WEEK_MS, "write a duration above 0, up to 168h");

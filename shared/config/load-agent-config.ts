@@ -49,7 +49,8 @@ export function loadCandidate(candidate: string, target: string): LoadedConfig<A
 }
 
 function listDropIns(folder: string): string[] {
-  const refuse = (message: string, fix: string): InputError => new InputError([{ file: folder, line: 0, message, fix }]);
+  const refuse = (message: string, fix: string): InputError =>
+    new InputError([{ file: folder, line: 0, message, fix }]);
   let names: string[];
   try {
     names = readdirSync(folder).filter((name) => DROP_IN_NAME.test(name));

@@ -2,7 +2,14 @@
  * Options for calls to a Muster daemon, and the conversion of its statuses back to errors of the catalogue.
  */
 import type { PeerCertificate } from "node:tls";
-import { CallCredentials, ChannelCredentials, type ChannelOptions, Metadata, type ServiceError, status } from "@grpc/grpc-js";
+import {
+  CallCredentials,
+  ChannelCredentials,
+  type ChannelOptions,
+  Metadata,
+  type ServiceError,
+  status,
+} from "@grpc/grpc-js";
 import {
   type ErrorCode,
   InputError,

@@ -118,7 +118,10 @@ function issuerOf(certificate: PeerCertificate & { issuerCertificate?: PeerCerti
 }
 
 export const openJoining = (controller: string, authority: Buffer): InstanceType<typeof JoiningClient> =>
-  new JoiningClient(controller, trustControllers(authority), { ...DIRECT, "grpc.ssl_target_name_override": "muster.invalid" });
+  new JoiningClient(controller, trustControllers(authority), {
+    ...DIRECT,
+    "grpc.ssl_target_name_override": "muster.invalid",
+  });
 
 function callJoin(
   controller: string,

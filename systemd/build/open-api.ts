@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import protobuf from "protobufjs";
 import { z } from "zod";
 import type { Route } from "../../controller/api/http/routes/route.ts";
-import { signOnRoutes } from "../../controller/api/http/routes/sign-on-routes.ts";
 import { sessionRoutes } from "../../controller/api/http/routes/session-routes.ts";
+import { signOnRoutes } from "../../controller/api/http/routes/sign-on-routes.ts";
 import { ROUTES } from "../../controller/api/http/routes/table.ts";
 import { watchRoutes } from "../../controller/api/http/routes/watch-routes.ts";
 import type { JobState, JobStepState } from "../../controller/api/messages/job-message.ts";
@@ -130,7 +130,11 @@ export function openApi(version: string): Schema {
       ),
       securitySchemes: {
         certificate: { type: "mutualTLS", description: "A client certificate of the fleet, from `muster login`." },
-        token: { type: "http", scheme: "bearer", description: "From `muster token add`, or a JWT of the OpenID Connect provider." },
+        token: {
+          type: "http",
+          scheme: "bearer",
+          description: "From `muster token add`, or a JWT of the OpenID Connect provider.",
+        },
         session: { type: "apiKey", in: "cookie", name: "__Host-muster", description: "From POST /v1/session." },
       },
     },

@@ -12,7 +12,6 @@ import { fileURLToPath } from "node:url";
 import { expect, vi } from "vitest";
 import { authorityKeyFile, FleetIdentity } from "../../controller/access/fleet-identity.ts";
 import { natsUsers } from "../../controller/access/nats-users-file.ts";
-import type { Rights } from "../../shared/roles.ts";
 import { type FleetSession, openSession } from "../../controller/cli/client/session.ts";
 import { type Daemon, startDaemon } from "../../controller/rehearsal/daemon.ts";
 import { findNatsServer } from "../../controller/rehearsal/find-nats-server.ts";
@@ -21,6 +20,7 @@ import type { TlsConfig } from "../../shared/config/parts.ts";
 import type { IdentityKind } from "../../shared/identity/identity.ts";
 import { parseToken } from "../../shared/identity/join-token.ts";
 import { joinedFiles, ownCertificates } from "../../shared/identity/own-certificates.ts";
+import type { Rights } from "../../shared/roles.ts";
 import type { Authority } from "../support/certificates.ts";
 import { freePorts } from "../support/nats.ts";
 
@@ -45,6 +45,7 @@ conditions:
 procedures:
   stop: { phases: [{ phase: Stop, on: all, do: stop, within: 1m, why: test }] }
   start: { phases: [{ phase: Start, on: all, do: start, within: 1m, why: test }] }
+  restart: { parts: [stop, start] }
 `;
 
 export interface StartOptions {
@@ -167,6 +168,11 @@ export class TestFleet {
 
   /** Returns when it leads. */
   async startController(name = "c1", options: StartOptions = {}): Promise<void> {
+    await this.#startController(name, options);
+    await this.leads(name, options.leadsWithinMs);
+  }
+
+  async #startController(name: string, options: StartOptions): Promise<void> {
     const settings = {
       ...{ name, listen: this.addressOf(name), socket: join(this.dir, `${name}.sock`), state: this.stateOf(name) },
       http: { listen: this.addressOf(`${name}-http`) },
@@ -177,7 +183,6 @@ export class TestFleet {
       agents: { addresses: Object.fromEntries(this.#hosts.map((host) => [host, this.addressOf(host)])) },
     };
     await this.#start(name, "controller/main.ts", settings, options);
-    await this.leads(name, options.leadsWithinMs);
   }
 
   async leads(name = "c1", timeout = PATIENTLY.timeout): Promise<void> {
@@ -226,6 +231,26 @@ export class TestFleet {
   /** Over TLS, with somebody's certificate. */
   as = (who: string, controller = "c1"): FleetSession =>
     this.#keep(openSession(this.addressOf(controller), this.certificateOf(who)));
+
+  /** Over TLS, with a bearer token. */
+  withToken = (token: string, controller = "c1"): FleetSession =>
+    this.#keep(
+      openSession(this.addressOf(controller), { token, authority: readFileSync(this.certificateOf("c1").ca, "utf8") }),
+    );
+  urlOf = (controller = "c1"): string => `https://${this.addressOf(`${controller}-http`)}`;
+
+  /** Adds these keys to the cluster's file. */
+  async changeCluster(keys: object): Promise<void> {
+    const text = JSON.stringify({ ...JSON.parse(readFileSync(join(this.dir, "clusters/shop.yaml"), "utf8")), ...keys });
+    await this.root().call("Apply", { file: "shop.yaml", text, who: "test" });
+  }
+
+  /** Starts a controller while another one leads. Returns once it knows the cluster. */
+  async startStandby(name: string, options: StartOptions = {}): Promise<void> {
+    await this.#startController(name, options);
+    const root = this.root(name);
+    await vi.waitFor(async () => expect((await root.call("ListClusters", {})).clusters).toHaveLength(1), PATIENTLY);
+  }
 
   #keep(session: FleetSession): FleetSession {
     this.#sessions.push(session);

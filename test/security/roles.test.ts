@@ -1,29 +1,32 @@
 /**
- * Every role against every call, over TLS on loopback: gRPC and HTTP, with real certificates and members, and an orchestrator in memory.
+ * Every role against every call, for each kind of login, over TLS on loopback: gRPC and HTTP, with real certificates, tokens and members,
+ * and an orchestrator in memory.
  * The tables are written by hand from docs/security.md. A call or route without a row fails.
  */
 import { readFileSync } from "node:fs";
 import { Agent, request as httpsRequest } from "node:https";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { FleetIdentity } from "../../controller/access/fleet-identity.ts";
-import { ROLES } from "../../shared/roles.ts";
 import { openApi } from "../../controller/api/api-server.ts";
 import { type HttpServer, openHttp } from "../../controller/api/http/http-server.ts";
-import { signOnRoutes } from "../../controller/api/http/routes/sign-on-routes.ts";
 import { sessionRoutes } from "../../controller/api/http/routes/session-routes.ts";
+import { signOnRoutes } from "../../controller/api/http/routes/sign-on-routes.ts";
 import { ROUTES } from "../../controller/api/http/routes/table.ts";
 import { watchRoutes } from "../../controller/api/http/routes/watch-routes.ts";
 import { ConsoleAccess } from "../../controller/api/http/sessions/console-access.ts";
-import { rehearsalSigner } from "../../controller/api/http/sessions/signer.ts";
+import { openLogins } from "../../controller/api/logins/open-logins.ts";
 import type { Approval } from "../../controller/cluster/approvals/approval.ts";
 import { evolveJob } from "../../controller/store/jobs/job.ts";
 import { systemClock } from "../../shared/clock.ts";
+import { oidcSchema } from "../../shared/config/oidc.ts";
 import type { MusterError } from "../../shared/errors.ts";
 import { Certificates } from "../../shared/identity/certificates.ts";
 import { silentLogger } from "../../shared/log.ts";
+import { ROLES } from "../../shared/roles.ts";
 import { FleetClient, type FleetMethod } from "../../shared/wire/fleet-client.ts";
 import { FakeOffice, noApprovals, noJobs } from "../controller/api/fake-orchestrator.ts";
 import { openRun } from "../controller/api/served.ts";
+import { type NpmProvider, startNpmProvider } from "../support/sign-on/npm-provider.ts";
 import { TestFleet } from "./fleet.ts";
 
 // ROLE-own is limited to bi-prod, which the requests are about, and ROLE-other to another cluster.
@@ -157,6 +160,7 @@ const CALLS: Readonly<Record<FleetMethod, readonly Row[]>> = {
   ],
   RemoveMember: [[FLEET_ADMINS, { kind: "user", name: "nobody" }]],
   SetRole: [[FLEET_ADMINS, { name: "nobody", role: "viewer", scope: clusters }]],
+  CreateApiToken: [[FLEET_ADMINS, { name: "made", role: "viewer", scope: clusters, expires: "1d" }]],
   ListTokens: [[FLEET_ADMINS]],
   WithdrawToken: [[FLEET_ADMINS, { id: "nothing" }]],
   Replicate: [[FLEET_ADMINS]],
@@ -173,6 +177,10 @@ const HTTP: Readonly<Record<string, Row>> = {
   "GET /openapi.json": [CALLERS],
   "POST /v1/session": [CALLERS, {}],
   "DELETE /v1/session": [CALLERS],
+  "GET /v1/sign-on": [CALLERS],
+  "POST /v1/sign-on": [CALLERS, {}],
+  "POST /v1/sign-on/finish": [CALLERS, {}],
+  "POST /v1/api-tokens": [FLEET_ADMINS, { name: "made", role: "viewer", clusters, expires: "1d" }],
   "GET /v1/session": [MEMBERS],
   "GET /v1/leader": [MEMBERS],
   "GET /metrics": [MEMBERS],
@@ -235,25 +243,50 @@ const HTTP: Readonly<Record<string, Row>> = {
 const IN_PATHS = { cluster, ...RUN, ...ORDER, ...APPROVAL, node: "bi-01", host: "bi-01", what: "pause" };
 
 const stop = new AbortController();
-const clients = new Map<string, { readonly grpc: ReturnType<TestFleet["as"]>; readonly https: Agent }>();
+/** The callers of a kind have its name before theirs. Only certificates have the callers `controller` and `host`. */
+const KINDS = ["certificate", "token", "session", "jwt", "cookie"] as const;
+type Kind = (typeof KINDS)[number];
+const SCOPES = { "": null, "-own": clusters, "-other": ["other"] };
+const PEOPLE = [
+  ...ROLES.flatMap((role) => Object.entries(SCOPES).map(([suffix, scope]) => ({ name: role + suffix, role, scope }))),
+  { name: "removed", role: "admin", scope: null } as const,
+];
+/** A token is no person. */
+const NOT_FOR_TOKENS = ["Approve", "CreateApiToken", "POST /v1/approvals/{approval}/approve", "POST /v1/api-tokens"];
+
+interface Client {
+  readonly grpc: ReturnType<TestFleet["as"]>;
+  readonly https: Agent;
+  readonly headers: () => Record<string, string>;
+}
+
+const clients = new Map<string, Client>();
 let fleet: TestFleet;
 let identity: FleetIdentity;
 let http: HttpServer;
+let provider: NpmProvider;
 
 beforeAll(async () => {
   fleet = await TestFleet.create(["host"]);
-  for (const role of ROLES)
-    for (const [suffix, scope] of Object.entries({ "": null, "-own": clusters, "-other": ["other"] }))
-      await fleet.enrol("user", `${role}${suffix}`, { role, clusters: scope });
-  for (const name of ["removed", "leaver"]) await fleet.enrol("user", name, { role: "admin", clusters: null });
+  provider = await startNpmProvider([], {});
+  for (const { name, role, scope } of PEOPLE) await fleet.enrol("user", name, { role, clusters: scope });
+  await fleet.enrol("user", "leaver", { role: "admin", clusters: null });
   const state = fleet.stateOf("c1");
-  identity = new FleetIdentity(state);
+  const groups = Object.fromEntries(
+    PEOPLE.map(({ name, role, scope }) => [name, { role, ...(scope && { clusters: scope }) }]),
+  );
+  const oidc = oidcSchema.parse({ ...provider.config, groups });
+  identity = new FleetIdentity(state, null, undefined, oidc.groups);
   identity.remove("user", "removed", "root", 0);
-  const common = {
-    certificates: new Certificates(fleet.certificateOf("c1")),
-    log: silentLogger(),
-    signal: stop.signal,
-  };
+  const certificates = new Certificates(fleet.certificateOf("c1"));
+  const { logins, signer, authenticate, singleSignOn } = openLogins(
+    identity,
+    certificates,
+    oidc,
+    silentLogger(),
+    stop.signal,
+  );
+  const common = { certificates, authenticate, log: silentLogger(), signal: stop.signal };
   const consoleLink = () => ({ link: "", untilMs: 0 });
   const api = await openApi({
     ...common,
@@ -262,7 +295,7 @@ beforeAll(async () => {
     natsServers: [],
     consoleLink,
   });
-  const access = new ConsoleAccess({ signer: rehearsalSigner(state), state, clock: systemClock });
+  const access = new ConsoleAccess({ signer, state, clock: systemClock, logins });
   http = await openHttp({
     ...{ ...common, listen: "127.0.0.1:0", browserCertificate: undefined, api, access, name: "c1" },
     urlAt: (port) => `https://127.0.0.1:${port}`,
@@ -270,19 +303,48 @@ beforeAll(async () => {
   const office = createOffice();
   api.begin(office);
   http.begin(office, () => null);
+  const addClient = async (id: string, grpc: Client["grpc"], headers: Client["headers"], tls = {}): Promise<void> => {
+    // One handshake at a time: on a busy machine all at once would miss the client's deadline.
+    await grpc.call("WhoAmI", {}).catch(() => undefined);
+    clients.set(id, { grpc, headers, https: new Agent({ ...tls, rejectUnauthorized: false, keepAlive: true }) });
+  };
   for (const name of CALLERS) {
     const owner = name === "controller" ? "c1" : name;
     const { cert, key } = fleet.certificateOf(owner);
-    const tls = { cert: readFileSync(cert), key: readFileSync(key), rejectUnauthorized: false };
-    const grpc = fleet.as(owner);
-    // One handshake at a time: on a busy machine all at once would miss the client's deadline.
-    await grpc.call("WhoAmI", {}).catch(() => undefined);
-    clients.set(name, { grpc, https: new Agent({ ...tls, keepAlive: true }) });
+    await addClient(`certificate-${name}`, fleet.as(owner), () => ({}), {
+      cert: readFileSync(cert),
+      key: readFileSync(key),
+    });
   }
+  const by = { who: "root", atMs: Date.now() };
+  for (const { name, role, scope } of PEOPLE) {
+    const describePerson = (kind: Kind) => ({ sub: `${kind}-${name}`, groups: [name] });
+    const beginSession = (kind: Kind): string => {
+      const claims = { iss: oidc.issuer, ...describePerson(kind) };
+      return access.beginSignedOn(
+        (singleSignOn ?? expect.unreachable()).beginSession({ claims, refreshToken: undefined }),
+      ).session;
+    };
+    const tokens = {
+      token: logins.createToken(name, { role, clusters: scope }, Date.now() + 3_600_000, by, []),
+      session: beginSession("session"),
+      jwt: await provider.sign({ ...describePerson("jwt"), exp: Math.floor(Date.now() / 1_000) + 3_600 }),
+    };
+    for (const [kind, token] of Object.entries(tokens))
+      await addClient(`${kind}-${name}`, fleet.withToken(token), () => ({ authorization: `Bearer ${token}` }));
+    // Each request has a session of its own, because one of them logs out.
+    const last = beginSession("cookie");
+    await addClient(`cookie-${name}`, fleet.withToken(last), () => ({
+      cookie: `__Host-muster=${name === "removed" ? last : beginSession("cookie")}`,
+    }));
+  }
+  for (const login of logins.all.filter(({ name }) => name.endsWith("removed")))
+    logins.remove(login, { ...by, atMs: Date.now() });
 });
 afterAll(async () => {
   for (const { https } of clients.values()) https.destroy();
   stop.abort();
+  provider?.[Symbol.dispose]();
   await fleet?.remove();
 });
 
@@ -316,14 +378,18 @@ async function mayCall(name: string, method: FleetMethod, request: object): Prom
   );
   over.abort();
   expect(error?.code).not.toBe("controller-away");
-  return error?.code !== "not-allowed";
+  return error?.code !== "not-allowed" && error?.code !== "no-session";
 }
 
 function mayRequest(name: string, route: string, body: object | undefined): Promise<boolean> {
   const [method, pattern = ""] = route.split(" ");
   const path = pattern.replace(/{(\w+)}/g, (_, key) => Reflect.get(IN_PATHS, key));
   const url = `${http.url}${path}${path === "/v1/ok-to-stop" ? "?hosts=bi-01" : ""}`;
-  const headers = { origin: http.url, ...(body && { "content-type": "application/json" }) };
+  const headers = {
+    ...clients.get(name)?.headers(),
+    origin: http.url,
+    ...(body && { "content-type": "application/json" }),
+  };
   return new Promise((resolve, reject) => {
     const call = httpsRequest(url, { method, headers, agent: clients.get(name)?.https }, (response) => {
       if (path.endsWith("/events")) response.destroy();
@@ -334,13 +400,32 @@ function mayRequest(name: string, route: string, body: object | undefined): Prom
   });
 }
 
-async function listAdmitted(may: (name: string) => Promise<boolean>): Promise<string[]> {
-  const answers = await Promise.all(CALLERS.map(may));
-  return CALLERS.filter((_, i) => answers[i]).sort();
+/** `call`: the RPC or route. */
+async function expectAdmitted(
+  call: string,
+  allowed: readonly string[],
+  may: (id: string) => Promise<boolean>,
+  about = "",
+) {
+  for (const kind of KINDS) {
+    const names = CALLERS.filter((name) => clients.has(`${kind}-${name}`));
+    const answers = await Promise.all(names.map((name) => may(`${kind}-${name}`)));
+    const expected =
+      kind === "token" && NOT_FOR_TOKENS.includes(call) ? [] : names.filter((name) => allowed.includes(name));
+    expect(
+      names.filter((_, i) => answers[i]),
+      `${kind} ${about}`,
+    ).toEqual(expected);
+  }
 }
 
 test("every call and every route has a row", () => {
-  const routes = [...ROUTES, ...sessionRoutes({} as never), ...signOnRoutes({} as never, undefined), ...watchRoutes({} as never)];
+  const routes = [
+    ...ROUTES,
+    ...sessionRoutes({} as never),
+    ...signOnRoutes({} as never, undefined),
+    ...watchRoutes({} as never),
+  ];
   expect(Object.keys(HTTP).sort()).toEqual(routes.map(({ method, path }) => `${method} ${path}`).sort());
   expect(Object.keys(CALLS).sort()).toEqual(Object.keys(FleetClient.service).sort());
 });
@@ -356,14 +441,13 @@ test("a removed user's open stream ends", async () => {
 });
 
 test.each(Object.entries(HTTP))("%s", async (route, [allowed, body]) => {
-  expect(await listAdmitted((name) => mayRequest(name, route, body))).toEqual(allowed.toSorted());
+  await expectAdmitted(route, allowed, (id) => mayRequest(id, route, body));
 });
 
 test.each(Object.entries(CALLS))("%s", async (method, rows) => {
   for (const [allowed, request = {}] of rows) {
-    const admitted = await listAdmitted((name) =>
-      mayCall(name, method as FleetMethod, method === "Invite" ? { name: `by-${name}`, ...request } : request),
-    );
-    expect(admitted, JSON.stringify(request)).toEqual(allowed.toSorted());
+    const may = (id: string) =>
+      mayCall(id, method as FleetMethod, method === "Invite" ? { name: `by-${id}`, ...request } : request);
+    await expectAdmitted(method, allowed, may, JSON.stringify(request));
   }
 });

@@ -14,6 +14,7 @@ import { ensureBrowser } from "./ready/browser.mjs";
 import { ensureConsole } from "./ready/console.mjs";
 import { ensureEtcd } from "./ready/etcd.mjs";
 import { ensureGenerated } from "./ready/generated.mjs";
+import { ensureGlewlwyd } from "./ready/glewlwyd.mjs";
 import { readWithImports } from "./ready/imports.mjs";
 import { ensureAlertmanager, ensurePrometheus, ensurePromtool, ensureShellcheck } from "./ready/monitoring-tools.mjs";
 import { ensureNut } from "./ready/nut.mjs";
@@ -110,6 +111,7 @@ async function fetchTools() {
     // Only long tests build packages.
     !isStage() && testsUse(/tools\/packaging/) && ifAny(ensurePackagingTools),
     needsNut() && ifAny(ensureNut),
+    target === "long" && testsUse(/tools\/glewlwyd/) && ifAny(ensureGlewlwyd),
     needsConsole() && ensureConsole(root),
   ]);
   return {

@@ -10,7 +10,8 @@ import { collectOptions, OPTION_ROWS, typeOptions } from "../../shared/plan-opti
 import { FLEET_TYPES } from "../../shared/wire/fleet-client.ts";
 
 const SAMPLES = { switch: true, list: ["a-1", "b:2"], text: "a-1", count: 90 };
-const all = collectOptions((_, { kind, choices }) => choices?.[0] ?? SAMPLES[kind]);
+const TIME = "2027-01-09T22:00:00Z";
+const all = collectOptions((name, { kind, choices }) => (name === "at" ? TIME : (choices?.[0] ?? SAMPLES[kind])));
 const message = { ...all, setJson: "" };
 
 test("the table and the proto have the same options", () => {

@@ -18,7 +18,9 @@ const STATE = [
   "nats-group.conf",
   "restoring/marker",
 ].map((file) => `/var/lib/muster/${file}`);
-const OWN = ["agent.d/tasks.yaml", "clusters/bi.yaml", "products.d/db/product.yaml", "tls/host.key"].map((file) => `/etc/muster/${file}`);
+const OWN = ["agent.d/tasks.yaml", "clusters/bi.yaml", "products.d/db/product.yaml", "tls/host.key"].map(
+  (file) => `/etc/muster/${file}`,
+);
 const LEDGER = "/var/lib/muster/agent/ledger/1";
 /** The mounts end with their namespace. */
 const ENTER = `mount --bind -o ro /usr "$1/usr"; mount -t proc proc "$1/proc"; mount --bind /dev/null "$1/dev/null"

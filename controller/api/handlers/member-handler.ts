@@ -5,15 +5,15 @@ import { MusterError } from "../../../shared/errors.ts";
 import { streaming, unary } from "../../../shared/grpc/handlers.ts";
 import { type Caller, nameOf, TOKEN_NAME_PREFIX } from "../../../shared/identity/caller.ts";
 import { IDENTITY_KINDS, type IdentityKind } from "../../../shared/identity/identity.ts";
+import { encodeRights, mayAct, ROLES, type Role } from "../../../shared/roles.ts";
 import type { FleetHandlers } from "../../../shared/wire/generated/muster/controller/v1/Fleet.ts";
 import type { MemberInput as MemberMessage } from "../../../shared/wire/generated/muster/controller/v1/Member.ts";
 import type { TokenInput } from "../../../shared/wire/generated/muster/controller/v1/Token.ts";
+import { readExpiry } from "../../access/expiry.ts";
 import type { FleetIdentity } from "../../access/fleet-identity.ts";
 import { formatTokenId, type UnusedToken } from "../../access/invitations.ts";
-import { readExpiry } from "../../access/expiry.ts";
 import { type Login, nameActor } from "../../access/logins.ts";
 import { type By, type Member, memberId } from "../../access/members.ts";
-import { encodeRights, mayAct, ROLES, type Role } from "../../../shared/roles.ts";
 import { type Backing, findLostRights } from "../../cluster/approvals/lost-rights.ts";
 import { createBackup } from "../../runtime/backup/backup-file.ts";
 import { findCaller } from "../access.ts";
@@ -67,7 +67,8 @@ export function memberCalls(
       throw error;
     }
   };
-  const listApiTokens = (): Login[] => mustHave().logins.all.filter(({ kind, removed }) => kind === "token" && !removed);
+  const listApiTokens = (): Login[] =>
+    mustHave().logins.all.filter(({ kind, removed }) => kind === "token" && !removed);
   return {
     ListMembers: unary(() => {
       const { members, logins } = mustHave();
@@ -95,7 +96,11 @@ export function memberCalls(
     }, quiet),
     RemoveMember: unary(({ kind, name, who }) => {
       requireFields({ kind, name, who });
-      return withWarnings(kind === "user" || kind === "sso" ? removeUser(name, who) : mustHave().remove(kindOf(kind), name, who, clock.wall()));
+      return withWarnings(
+        kind === "user" || kind === "sso"
+          ? removeUser(name, who)
+          : mustHave().remove(kindOf(kind), name, who, clock.wall()),
+      );
     }, quiet),
     SetRole: unary(({ name, role, scope, allClusters, expires, who }) => {
       requireFields({ name, who });
@@ -114,15 +119,22 @@ export function memberCalls(
       return { token, name, untilMs };
     }, quiet),
     ListTokens: unary(
-      () => ({ tokens: [...mustHave().listTokens(clock.wall()).map(encodeToken), ...listApiTokens().map(encodeApiToken)] }),
+      () => ({
+        tokens: [...mustHave().listTokens(clock.wall()).map(encodeToken), ...listApiTokens().map(encodeApiToken)],
+      }),
       quiet,
     ),
     WithdrawToken: unary(({ id, who }) => {
       requireFields({ id, who });
       const token = listApiTokens().find((one) => [one.name, encodeApiToken(one).id].includes(id));
-      const isJoinToken = mustHave().listTokens(clock.wall()).some(({ name }) => name === id);
+      const isJoinToken = mustHave()
+        .listTokens(clock.wall())
+        .some(({ name }) => name === id);
       if (token && isJoinToken)
-        throw new MusterError("bad-input", `an API token and a join token are for ${id}: name one by its id in muster token list`);
+        throw new MusterError(
+          "bad-input",
+          `an API token and a join token are for ${id}: name one by its id in muster token list`,
+        );
       if (!token) return { tokens: mustHave().withdrawTokens(id, by(who)).map(encodeToken) };
       mustHave().logins.remove(token, by(who));
       return { tokens: [encodeApiToken(token)] };
@@ -171,7 +183,11 @@ function warnOfClusters(orchestrator: OrchestratorApi | null, host: string): str
 }
 
 /** What this person has asked for, approved or armed, and may not any more. */
-function warnOfWork(orchestrator: OrchestratorApi | null, { rightsOfActor: rightsOf }: FleetIdentity, name: string): string[] {
+function warnOfWork(
+  orchestrator: OrchestratorApi | null,
+  { rightsOfActor: rightsOf }: FleetIdentity,
+  name: string,
+): string[] {
   if (!orchestrator) return [`Jobs of ${name} may be open. Once NATS is back, see: muster runs`];
   const isAffected = (work: Backing, clusters: readonly string[]): boolean =>
     [work.who, work.approval?.is === "given" && work.approval.who, ...(work.adoptedBy ?? [])].includes(name) &&
@@ -204,8 +220,15 @@ function warnOfLogins({ logins }: FleetIdentity, { kind, name, removed }: Member
   if (!removed || kind === "token") return [];
   const tokens = logins.all.filter((one) => one.kind === "token" && !one.removed && one.who === name);
   return [
-    ...(kind === "sso" ? [`The sessions of ${name} have ended. ${name} can log in again until the provider takes them out of their groups.`] : []),
-    ...tokens.map((token) => `${name} made the token ${token.name}, which stays valid. To end it: muster token withdraw ${token.name}`),
+    ...(kind === "sso"
+      ? [
+          `The sessions of ${name} have ended. ${name} can log in again until the provider takes them out of their groups.`,
+        ]
+      : []),
+    ...tokens.map(
+      (token) =>
+        `${name} made the token ${token.name}, which stays valid. To end it: muster token withdraw ${token.name}`,
+    ),
   ];
 }
 

@@ -5,8 +5,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { TLSSocket } from "node:tls";
 import { MusterError } from "../../../shared/errors.ts";
-import { callerWith, nameOf } from "../../../shared/identity/caller.ts";
 import { type Authentication, readBearerToken } from "../../../shared/grpc/admission.ts";
+import { callerWith, nameOf } from "../../../shared/identity/caller.ts";
 import { LIMITS } from "../../../shared/limits.ts";
 import type { Logger } from "../../../shared/log.ts";
 import { escapeControls } from "../../../shared/text.ts";
@@ -80,7 +80,9 @@ async function answerRoute(
   path: string,
   query: URLSearchParams,
 ): Promise<void> {
-  const asker = await whoAsks(request, server);
+  // A health check must not fail because of a token that it does not need.
+  const isOpen = server.routes.some((one) => one.open && one.path === path && one.method === request.method);
+  const asker = await whoAsks(request, isOpen ? { ...server, authenticate: undefined } : server);
   server.site.check(request, asker?.person != null);
   // Nothing would tell a stream that its caller has left while the token was verified.
   if (request.socket.destroyed || (request as { stream?: { destroyed: boolean } }).stream?.destroyed) return;
@@ -167,7 +169,10 @@ interface ProvedAsker extends Asker {
  * Who makes a request: by a client certificate or a bearer token, as over gRPC, or by the session in a cookie.
  * Null: nobody has proved who they are. Throws MusterError for a token that does not count.
  */
-async function whoAsks(request: IncomingMessage, { access, site, authenticate }: Answering): Promise<ProvedAsker | null> {
+async function whoAsks(
+  request: IncomingMessage,
+  { access, site, authenticate }: Answering,
+): Promise<ProvedAsker | null> {
   const socket = request.socket as Partial<TLSSocket>;
   // Only a certificate that the fleet's authority has signed says anything.
   const caller = callerWith(socket.authorized ? socket.getPeerCertificate?.() : undefined);

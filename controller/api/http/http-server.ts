@@ -1,11 +1,12 @@
 /**
  * Serves the HTTP API and the web console. It allows nothing that gRPC does not: every answer comes from a call of the Fleet service.
  */
-import type { Certificates } from "../../../shared/identity/certificates.ts";
+
 import type { Authentication } from "../../../shared/grpc/admission.ts";
-import type { SingleSignOn } from "../logins/single-sign-on.ts";
+import type { Certificates } from "../../../shared/identity/certificates.ts";
 import type { Logger } from "../../../shared/log.ts";
 import type { Api } from "../api-server.ts";
+import type { SingleSignOn } from "../logins/single-sign-on.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { answerRequest } from "./answer-request.ts";
 import { type BrowserCertificate, HttpConnections, type OpenServer, openServer } from "./connections/open-server.ts";

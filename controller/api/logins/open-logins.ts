@@ -26,5 +26,10 @@ export function openLogins(
 ): OpenLogins {
   const signer = certificateSigner(certificates, () => members.all);
   const singleSignOn = config && new SingleSignOn({ config, logins, clock: systemClock, log, signal });
-  return { logins, signer, singleSignOn, authenticate: createAuthentication(logins, signer, singleSignOn, systemClock) };
+  return {
+    logins,
+    signer,
+    singleSignOn,
+    authenticate: createAuthentication(logins, signer, singleSignOn, systemClock),
+  };
 }

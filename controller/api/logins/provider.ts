@@ -82,7 +82,9 @@ export class Provider {
   /** `returnedTo`: the redirect URI, with the provider's answer as its query. */
   finishLogin(returnedTo: URL, { state, nonce, verifier }: LoginAttempt): Promise<Granted> {
     const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier };
-    return this.#call(async (client) => this.#read(client, await oidc.authorizationCodeGrant(client, returnedTo, checks)));
+    return this.#call(async (client) =>
+      this.#read(client, await oidc.authorizationCodeGrant(client, returnedTo, checks)),
+    );
   }
 
   beginDeviceLogin(): Promise<DeviceLogin> {
@@ -143,10 +145,15 @@ export class Provider {
   async #read(client: oidc.Configuration, tokens: oidc.TokenEndpointResponse, earlier?: Claims): Promise<Granted> {
     const { id_token: idToken, access_token: accessToken, refresh_token: refreshToken } = tokens;
     if (!idToken && !earlier) throw new MusterError("no-session", `${this.#host} sent no ID token`);
-    const claims = idToken ? await this.verify(idToken) : { iss: earlier?.iss, sub: earlier?.sub, iat: Date.now() / 1_000 };
+    const claims = idToken
+      ? await this.verify(idToken)
+      : { iss: earlier?.iss, sub: earlier?.sub, iat: Date.now() / 1_000 };
     if (!isIncomplete(claims, this.#config.claims) || !client.serverMetadata().userinfo_endpoint)
       return { claims, refreshToken };
-    return { claims: { ...(await oidc.fetchUserInfo(client, accessToken, String(claims.sub))), ...claims }, refreshToken };
+    return {
+      claims: { ...(await oidc.fetchUserInfo(client, accessToken, String(claims.sub))), ...claims },
+      refreshToken,
+    };
   }
 
   async #call<T>(work: (client: oidc.Configuration, connection: Connection) => Promise<T>): Promise<T> {
@@ -179,7 +186,10 @@ export class Provider {
         const { status, headers } = answer;
         return new Response(await answer.arrayBuffer(), { status, headers: [...headers] });
       } catch (error) {
-        throw new MusterError("provider-away", `${new URL(url).host} does not answer: ${listCauses(error).at(-1)?.message}`);
+        throw new MusterError(
+          "provider-away",
+          `${new URL(url).host} does not answer: ${listCauses(error).at(-1)?.message}`,
+        );
       }
     };
     const found = await oidc.discovery(new URL(issuer), clientId, undefined, undefined, {

@@ -112,7 +112,13 @@ function disguiseReport(given: Report, definition: Definition, disguise: Disguis
   // Comments are dropped, and windows too: they tell the site's time zone and holidays, and no offline plan reads them.
   const { raw } = inspectDocument(FILE, given.clusterFile, clusterFileSchema, LIMITS.clusterFile);
   const clusterFile = stringify(
-    disguiseData({ ...(raw as object), windows: undefined, ticket: undefined, description: undefined, labels: undefined }),
+    disguiseData({
+      ...(raw as object),
+      windows: undefined,
+      ticket: undefined,
+      description: undefined,
+      labels: undefined,
+    }),
   );
   return {
     cluster: disguiseText(given.cluster, disguise),

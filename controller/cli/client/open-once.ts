@@ -2,7 +2,10 @@
 import type { Settings } from "../context/settings.ts";
 import type { FleetSession } from "./session.ts";
 
-export function openOnce({ controller, tls, bearer, book }: Settings): { open(): Promise<FleetSession>; close(): void } {
+export function openOnce({ controller, tls, bearer, book }: Settings): {
+  open(): Promise<FleetSession>;
+  close(): void;
+} {
   let session: FleetSession | null = null;
   return {
     open: async () => {

@@ -12,7 +12,14 @@ import {
 } from "@grpc/grpc-js";
 import type { TlsConfig } from "../../../shared/config/parts.ts";
 import { MusterError, NotLeaderError } from "../../../shared/errors.ts";
-import { type BearerLogin, BUSY_TIMEOUT_MS, bearerChannel, channel, fromServiceError, isUnknownMethod } from "../../../shared/grpc/channel.ts";
+import {
+  type BearerLogin,
+  BUSY_TIMEOUT_MS,
+  bearerChannel,
+  channel,
+  fromServiceError,
+  isUnknownMethod,
+} from "../../../shared/grpc/channel.ts";
 import { decodeAddresses } from "../../../shared/grpc/status.ts";
 import { isSocket } from "../../../shared/grpc/unix-socket.ts";
 import { Certificates } from "../../../shared/identity/certificates.ts";
@@ -83,7 +90,9 @@ export function openSession(
     if (known) return known;
     const follows = !secured && isSocket(address) && !isSocket(at);
     const [target, credentials, options] =
-      bearer && !isSocket(at) && !follows ? bearerChannel(at, bearer) : channel(at, follows ? securedBy(await own()) : secured);
+      bearer && !isSocket(at) && !follows
+        ? bearerChannel(at, bearer)
+        : channel(at, follows ? securedBy(await own()) : secured);
     const client = new FleetClient(target, credentials, {
       ...options,
       "grpc.keepalive_timeout_ms": BUSY_TIMEOUT_MS,

@@ -5,12 +5,19 @@ import { ENDPOINT } from "../../../shared/config/endpoint.ts";
 import type { MusterError } from "../../../shared/errors.ts";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { replaceFileSync } from "../../../shared/replace-file.ts";
+import { formatRights } from "../../../shared/roles.ts";
 import { type CliContext, type MusterCommand, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { EXIT, UsageError } from "../context/exit-codes.ts";
-import { formatRights } from "../../../shared/roles.ts";
 import type { Terminal } from "../context/terminal.ts";
-import { loginFiles, openAddressBook, readLogin, readSession, type StoredSession, writeSession } from "../login-files.ts";
+import {
+  loginFiles,
+  openAddressBook,
+  readLogin,
+  readSession,
+  type StoredSession,
+  writeSession,
+} from "../login-files.ts";
 
 /** A token has 53 characters. */
 const MAX_TOKEN_BYTES = 1_000;
@@ -40,7 +47,8 @@ async function login(
   const { env } = terminal;
   const earlier = readSession(env);
   const controller = named ?? earlier?.controller;
-  if (controller === undefined) throw new UsageError("log in where?", "name the controller, e.g. muster login db-admin:7410");
+  if (controller === undefined)
+    throw new UsageError("log in where?", "name the controller, e.g. muster login db-admin:7410");
   if (!ENDPOINT.test(controller) || controller.startsWith("unix:"))
     throw new UsageError(`"${controller}" is not a controller address`, "write HOST:PORT, e.g. db-admin:7410");
   const { joinFleet } = await import("../../../shared/identity/join-fleet.ts");
@@ -59,7 +67,9 @@ async function login(
   }
   const { name, controllers } = joined;
   openAddressBook(env).write(controllers.length > 1 ? controllers : []);
-  terminal.out(settings.output === "json" ? JSON.stringify({ name, controller }) : sanitize(`You are ${name} at ${controller}.`));
+  terminal.out(
+    settings.output === "json" ? JSON.stringify({ name, controller }) : sanitize(`You are ${name} at ${controller}.`),
+  );
   return EXIT.done;
 }
 
@@ -69,14 +79,19 @@ async function askForToken(terminal: Terminal): Promise<string> {
     const token = (await terminal.readAll(MAX_TOKEN_BYTES)).trim();
     if (token !== "") return token;
   }
-  const typed = terminal.interactive ? await terminal.askLine("Token (from `muster user add`), or Enter for single sign-on: ") : null;
-  if (typed === null) throw new UsageError("no token was given", "give the one that muster user add printed, or add --sso");
+  const typed = terminal.interactive
+    ? await terminal.askLine("Token (from `muster user add`), or Enter for single sign-on: ")
+    : null;
+  if (typed === null)
+    throw new UsageError("no token was given", "give the one that muster user add printed, or add --sso");
   return typed.trim();
 }
 
 async function showCaller(context: CliContext): Promise<number> {
   const caller = await (await context.fleet()).call("WhoAmI", { who: currentUser(context.terminal.env) });
-  return printResult(context, caller, () => sanitize(`You are ${caller.name} at ${caller.controller}: ${formatRights(caller)}.`));
+  return printResult(context, caller, () =>
+    sanitize(`You are ${caller.name} at ${caller.controller}: ${formatRights(caller)}.`),
+  );
 }
 
 /** Only the stored login, whatever certificate the flags name. Its files are deleted even if no controller answers. */
@@ -109,14 +124,26 @@ async function logOut(context: CliContext): Promise<number> {
 async function endSession(context: CliContext, session: StoredSession): Promise<number> {
   const { terminal, settings } = context;
   const { openSession } = await import("../client/session.ts");
-  const fleet = openSession(settings.isNamed ? settings.controller : session.controller, session, undefined, settings.book);
+  const fleet = openSession(
+    settings.isNamed ? settings.controller : session.controller,
+    session,
+    undefined,
+    settings.book,
+  );
   const failure = await fleet.call("Logout", {}).then(
     () => null,
     (error: MusterError) => (error.code === "no-session" ? null : error.message),
   );
   fleet.close();
-  if (failure !== null) terminal.err(sanitize(`! The session was only deleted here, so a copy of it works until it expires: ${failure}`));
+  if (failure !== null)
+    terminal.err(sanitize(`! The session was only deleted here, so a copy of it works until it expires: ${failure}`));
   writeSession(terminal.env, { ...session, token: "" });
-  const rest = readLogin(terminal.env) ? " Commands now use your certificate; another muster logout would revoke it." : "";
-  return printResult(context, { controller: session.controller, revoked: failure === null }, () => `Logged out of ${session.controller}.${rest}`);
+  const rest = readLogin(terminal.env)
+    ? " Commands now use your certificate; another muster logout would revoke it."
+    : "";
+  return printResult(
+    context,
+    { controller: session.controller, revoked: failure === null },
+    () => `Logged out of ${session.controller}.${rest}`,
+  );
 }

@@ -8,7 +8,8 @@ const FIX = 'write a time such as 22:00, "2027-01-09 22:00" or 2027-01-09T22:00+
 export function parseStartTime(text: string, nowMs: number = Date.now()): string {
   const [, day, hour, rest, zone = ""] = FORM.exec(text.trim()) ?? [];
   if (hour === undefined || (zone !== "" && day === undefined)) throw new InvalidArgumentError(FIX);
-  const readOn = (date: string): number => Date.parse(`${date}T${hour.padStart(2, "0")}:${rest}${zone.replace("UTC", "Z")}`);
+  const readOn = (date: string): number =>
+    Date.parse(`${date}T${hour.padStart(2, "0")}:${rest}${zone.replace("UTC", "Z")}`);
   const atMs = day ? readOn(day) : [0, 1].map((days) => readOn(formatLocalDay(nowMs, days))).find((ms) => ms > nowMs);
   // Date.parse takes the 30th of February for a day in March.
   if (!atMs || (day && !new Date(day).toISOString().startsWith(day))) throw new InvalidArgumentError(FIX);

@@ -13,8 +13,8 @@ import { capitalize } from "../../../shared/text.ts";
 import { isHonoured } from "../../../shared/verbs.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { UsageError } from "../context/exit-codes.ts";
-import { parseStartTime } from "./parse-start-time.ts";
 import { suggestCommand } from "../suggest-command.ts";
+import { parseStartTime } from "./parse-start-time.ts";
 
 export interface PlanFlags extends Partial<Omit<OptionValues, "overrides" | "withinSeconds">> {
   readonly override?: readonly string[];

@@ -64,7 +64,12 @@ export function showJobPlan(plan: OrderPlan): ShownPlan {
 export function plannedJob(fleet: FleetSession, request: RequestOf<"PlanOrder">, plan: OrderPlan): PlannedChange {
   const { id, verb, warnings, plans, deadline } = plan;
   // A controller of 0.6 would ignore the time, and begin at once.
-  if (request.options?.at && !request.options.resumes && !plan.waitsForWindow && plans.every(({ refused }) => refused.length === 0))
+  if (
+    request.options?.at &&
+    !request.options.resumes &&
+    !plan.waitsForWindow &&
+    plans.every(({ refused }) => refused.length === 0)
+  )
     throw new MusterError("controller-outdated", "the controller does not know --at");
   return {
     kind: "order",

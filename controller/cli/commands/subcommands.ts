@@ -51,7 +51,8 @@ export function addMemberCommands(group: MusterCommand, kind: IdentityKind, name
         { role = "", cluster = [], offline = false, count = 0, expires = "" }: InviteFlags,
       ) => {
         const { invite, inviteHosts } = await import("../client/invite.ts");
-        if (kind === "agent" && (count > 0 || expires !== "")) return await inviteHosts(context, { name, count, expires }, offline);
+        if (kind === "agent" && (count > 0 || expires !== ""))
+          return await inviteHosts(context, { name, count, expires }, offline);
         const exit = await invite(context, { kind, name, role, clusters: cluster, expires, offline });
         warnOfScope(context, name, role, cluster);
         return exit;
@@ -67,7 +68,8 @@ export function addMemberCommands(group: MusterCommand, kind: IdentityKind, name
       return printResult(
         context,
         member,
-        () => `${name} ${member.kind === "sso" ? "is logged out everywhere" : "does not belong to this fleet any more"}.${formatWarnings(member.warnings)}`,
+        () =>
+          `${name} ${member.kind === "sso" ? "is logged out everywhere" : "does not belong to this fleet any more"}.${formatWarnings(member.warnings)}`,
       );
     });
   return add;

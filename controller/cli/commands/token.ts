@@ -2,10 +2,10 @@
 import { Option } from "commander";
 import { sanitize } from "../../../shared/parsers/sanitize.ts";
 import { formatRights, ROLES } from "../../../shared/roles.ts";
-import { warnOfScope } from "./subcommands.ts";
-import { ROLE, SCOPE } from "./user.ts";
 import { type CliContext, type MusterCommand, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
+import { warnOfScope } from "./subcommands.ts";
+import { ROLE, SCOPE } from "./user.ts";
 
 export function addToken(program: MusterCommand): void {
   const group = program.command("token").alias("tokens").summary("make a token for a program; list or withdraw tokens");
@@ -39,13 +39,19 @@ export function addToken(program: MusterCommand): void {
 async function addApiToken(
   context: CliContext,
   name: string,
-  { role, cluster: scope = [], expires }: { readonly role: string; readonly cluster?: string[]; readonly expires: string },
+  {
+    role,
+    cluster: scope = [],
+    expires,
+  }: { readonly role: string; readonly cluster?: string[]; readonly expires: string },
 ): Promise<number> {
   const { dateAndTime } = await import("../output/text/times.ts");
   const who = currentUser(context.terminal.env);
   const made = await (await context.fleet()).call("CreateApiToken", { name, role, scope, expires, who });
   const rights = formatRights({ role, clusters: scope });
-  context.terminal.err(sanitize(`The token ${name} is ${rights} until ${dateAndTime(made.untilMs)}. It is shown only now.`));
+  context.terminal.err(
+    sanitize(`The token ${name} is ${rights} until ${dateAndTime(made.untilMs)}. It is shown only now.`),
+  );
   warnOfScope(context, name, role, scope);
   return printResult(context, made, () => made.token);
 }
@@ -62,7 +68,9 @@ async function showTokens(context: CliContext, withdraw: string | null): Promise
     cells: [
       id,
       name,
-      count > 0 ? `${used} of ${count} hosts` : [...(kind === "token" ? ["API token,"] : []), role || kind, ...clusters].join(" "),
+      count > 0
+        ? `${used} of ${count} hosts`
+        : [...(kind === "token" ? ["API token,"] : []), role || kind, ...clusters].join(" "),
       dateAndTime(untilMs),
       who,
     ],

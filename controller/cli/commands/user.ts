@@ -13,7 +13,8 @@ interface ScopeFlags {
   readonly expires?: string;
 }
 
-export const ROLE = "viewers see everything, approvers also approve, operators also run, admins also manage hosts and users";
+export const ROLE =
+  "viewers see everything, approvers also approve, operators also run, admins also manage hosts and users";
 export const SCOPE = ["--cluster <name...>", "the role is for these clusters only; others can be seen"] as const;
 
 export function addUser(program: MusterCommand): void {

@@ -89,7 +89,10 @@ function findLogin(env: Env): { controller: string; tls?: TlsConfig; bearer?: Be
 function readToken(token: string, caFile: string | undefined): BearerLogin {
   if (!/^[\x21-\x7e]+$/.test(token)) throw new UsageError("MUSTER_TOKEN is not one word", "set it to the token alone");
   if (!caFile)
-    throw new UsageError("MUSTER_TOKEN needs the fleet's authority", "set MUSTER_CA to a copy of /var/lib/muster/identity/authority.pem");
+    throw new UsageError(
+      "MUSTER_TOKEN needs the fleet's authority",
+      "set MUSTER_CA to a copy of /var/lib/muster/identity/authority.pem",
+    );
   return { token, authority: readText(caFile) };
 }
 

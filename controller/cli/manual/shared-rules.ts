@@ -75,8 +75,10 @@ export const SHARED_RULES: Readonly<Record<string, string>> = {
   "task-may-have-run":
     "The job was accepted as finished, or the journal has lost later runs, so nodes may have had its task already.",
   "upgraded-by-hand": "Since a task failed, something other than Muster has changed the version of its nodes.",
-  ticket: "The cluster file asks for a ticket, and none is given, it has another form, or the site's check does not confirm it.",
-  window: "The cluster's maintenance window is closed or too short, a freeze applies, or the time of `--at` has passed.",
+  ticket:
+    "The cluster file asks for a ticket, and none is given, it has another form, or the site's check does not confirm it.",
+  window:
+    "The cluster's maintenance window is closed or too short, a freeze applies, or the time of `--at` has passed.",
   "wrong-device": "A host's agent answers while its power device says off, so the device may be another host's.",
 };
 

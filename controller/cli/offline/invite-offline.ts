@@ -6,9 +6,9 @@ import { controllerConfigSchema } from "../../../shared/config/controller.ts";
 import { loadConfig } from "../../../shared/config/load-config.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import type { IdentityKind } from "../../../shared/identity/identity.ts";
+import type { Role } from "../../../shared/roles.ts";
 import { FleetIdentity } from "../../access/fleet-identity.ts";
 import { giveToOwner } from "../../access/give-to-owner.ts";
-import type { Role } from "../../../shared/roles.ts";
 import { CONTROLLER_CONFIG } from "../client/this-controller.ts";
 
 const PORT = 7410;

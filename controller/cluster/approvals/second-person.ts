@@ -95,4 +95,8 @@ export function howItEnded(approval: Approval, wallMs: number): string {
  */
 export const isSamePerson = (one: string, other: string): boolean => personIn(one) === personIn(other);
 
-const personIn = (who: string) => who.replace(/^root for /, "").replace(/@.*$/s, "").toLowerCase();
+const personIn = (who: string) =>
+  who
+    .replace(/^root for /, "")
+    .replace(/@.*$/s, "")
+    .toLowerCase();

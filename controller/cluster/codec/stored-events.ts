@@ -62,7 +62,11 @@ const JOB_TYPES = /^(host|asking|task|window|deadline|power|download|timed)-orde
 const ANNOUNCEMENTS = /^(attended-run|rollout|tasks|changes)-announced$/;
 
 export function encodeEvent(event: object): object {
-  const { type, steps, options } = event as { readonly type: string; readonly steps?: readonly Fields[]; readonly options?: Fields };
+  const { type, steps, options } = event as {
+    readonly type: string;
+    readonly steps?: readonly Fields[];
+    readonly options?: Fields;
+  };
   const stored = encodeFields(event, EVENT_FIELDS[type]);
   // A controller of 0.6 would not wait for the time.
   if (type === "order-created" && options?.at) return { ...stored, type: "timed-order-created" };

@@ -23,12 +23,14 @@ export const session = computed(() => (access.value.is === "in" ? access.value.s
 function hasRoleOn(affected: readonly string[], roles: readonly string[]): boolean {
   const grants = session.value ? [session.value, ...(session.value.others ?? [])] : [];
   const own = grants.filter(({ role }) => roles.includes(role));
-  const counts = (name: string): boolean => own.some(({ clusters }) => clusters.length === 0 || clusters.includes(name));
+  const counts = (name: string): boolean =>
+    own.some(({ clusters }) => clusters.length === 0 || clusters.includes(name));
   return own.length > 0 && affected.every(counts);
 }
 
 /** Viewers see everything and change nothing. A role may count for some clusters only. */
-export const mayApproveOn = (affected: readonly string[]): boolean => hasRoleOn(affected, ["approver", "operator", "admin"]);
+export const mayApproveOn = (affected: readonly string[]): boolean =>
+  hasRoleOn(affected, ["approver", "operator", "admin"]);
 /** Approvers answer what others ask for, and start nothing themselves. */
 export const mayActOn = (affected: readonly string[]): boolean => hasRoleOn(affected, ["operator", "admin"]);
 

@@ -88,6 +88,15 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
           {(verb === "roll" || verb === "quiesce") && (
             <Picker name="nodes" label="Only these nodes" names={known.nodes} options={options} />
           )}
+          {isHonoured("at", verb) && (
+            <Field
+              name="at"
+              label="Not before this time, with its zone"
+              example="2027-01-09T22:00:00+01:00"
+              names={[]}
+              options={options}
+            />
+          )}
           {isHonoured("soak", verb) && (
             <>
               <Field

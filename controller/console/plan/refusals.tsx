@@ -54,7 +54,7 @@ export function RefusedPlan({
             <p>
               <RefusalText refusal={refusal} />
             </p>
-            {refusal.rule === "window" && !options.inWindow && verb !== "quiesce" && (
+            {refusal.rule === "window" && !options.inWindow && !options.at && verb !== "quiesce" && (
               <button type="button" class="main" onClick={() => change({ ...options, inWindow: true })}>
                 Wait for the window
               </button>

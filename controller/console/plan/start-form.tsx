@@ -43,7 +43,8 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
     : options.powerOn
       ? "Power on and start"
       : `${capitalize(verb)} ${subject}`;
-  const needsReason = options.overrides.includes("window");
+  const overridden = ["window", "ticket"].filter((rule) => options.overrides.includes(rule));
+  const needsReason = overridden.length > 0;
   const [typed, reason, ticket] = [useSignal(""), useSignal(""), useSignal("")];
   const busy = useSignal(false);
   const problem = useSignal<Problem | null>(null);
@@ -86,10 +87,13 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
         </p>
       )}
       {options.undo && <p>If {options.undo} is still open, it is aborted first.</p>}
-      {options.inWindow && <p>Once started, it waits for a maintenance window and checks the clusters again.</p>}
+      {options.at && <p>Once started, it waits until {options.at} and checks the clusters again.</p>}
+      {options.inWindow && !options.at && (
+        <p>Once started, it waits for a maintenance window and checks the clusters again.</p>
+      )}
       <label class="field">
         {needsApproval ? "Reason, for the second person and the log" : "Reason, for the log"}
-        {needsReason && " (required to override the window)"}
+        {needsReason && ` (required to override the ${overridden.join(" and the ")})`}
         <input
           required={needsReason}
           value={reason.value}

@@ -45,7 +45,7 @@ export interface JobRegistryDependencies {
   readonly observations: ObservationStore;
   readonly clock: Pick<Clock, "now" | "wall">;
   /** The fleet's members. Null or left out if the installation has none. */
-  readonly fleet?: Pick<FleetIdentity, "members"> | null;
+  readonly fleet?: Pick<FleetIdentity, "rightsOfActor"> | null;
 }
 
 export class JobRegistry implements OpenWork {

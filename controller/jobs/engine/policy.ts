@@ -3,8 +3,8 @@
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { MusterError } from "../../../shared/errors.ts";
-import { capitalize } from "../../../shared/text.ts";
 import type { Rights } from "../../../shared/roles.ts";
+import { capitalize } from "../../../shared/text.ts";
 import type { agentPresence } from "../../cluster/observations/agent-presence.ts";
 import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import type { ParentJob } from "../../cluster/run/model/run-events.ts";

@@ -146,7 +146,10 @@ function findBatchWaitReason(job: Job, batch: Batch, situation: Situation): Wait
   if (situation.wallMs < readStartTime(job.options))
     return { reason: `Waiting for its time, ${formatStartTime(job.options, clusters)}` };
   if (hasMissedItsTime(job, situation.wallMs))
-    return { rule: WINDOW_RULE, reason: `The job has not begun, and ${describeLateness(job.options, clusters)}. A resume begins it now` };
+    return {
+      rule: WINDOW_RULE,
+      reason: `The job has not begun, and ${describeLateness(job.options, clusters)}. A resume begins it now`,
+    };
   const verdict = evaluateBatch(job, batch, situation);
   if (verdict.is === "never") return { rule: WINDOW_RULE, reason: `${verdict.why}. Apply wider windows, then resume` };
   if (verdict.is === "closed")
@@ -161,7 +164,9 @@ function findBatchWaitReason(job: Job, batch: Batch, situation: Situation): Wait
 const hasMissedItsTime = (job: Job, wallMs: number): boolean =>
   isLate(job.options, wallMs) &&
   !isLate(job.options, Math.max(job.startedAtMs, job.resumedAtMs)) &&
-  !job.batches.some((batch) => hasBegun(job, batch) && pickSteps(job, batch.steps).some(({ verb }) => isDisruptive(verb)));
+  !job.batches.some(
+    (batch) => hasBegun(job, batch) && pickSteps(job, batch.steps).some(({ verb }) => isDisruptive(verb)),
+  );
 
 /**
  * Checks a batch against the windows of its clusters. If the job waits for windows, the expected duration of the batch
@@ -227,7 +232,11 @@ export function reviewWindows(
     } else if (!plans.some(({ refused }) => refused.some(({ rule }) => rule === WINDOW_RULE))) {
       const name = findClusters(batch, situation).find(({ windows }) => windows)?.name;
       const refusal = refuseByWindow(verdict, verb);
-      const ofTime = { ...refusal, message: `at the time of --at, ${refusal.message}`, passesWhen: "--at names a time in a window" };
+      const ofTime = {
+        ...refusal,
+        message: `at the time of --at, ${refusal.message}`,
+        passesWhen: "--at names a time in a window",
+      };
       const refuse = (plan: Plan): Plan => ({ ...plan, refused: [...plan.refused, isTimed ? ofTime : refusal] });
       plans = plans.map((plan) => (plan.cluster === name ? refuse(plan) : plan));
     }

@@ -155,7 +155,10 @@ function removeMembers(draft: string, ids: readonly string[], controller: string
   return members;
 }
 
-function describeBackup(backup: BackupHeader & { readonly events: number }, members: readonly Member<string>[]): string[] {
+function describeBackup(
+  backup: BackupHeader & { readonly events: number },
+  members: readonly Member<string>[],
+): string[] {
   const { controller, takenMs, version, events, clusters, open } = backup;
   const describeRole = ({ role, clusters: scope }: Member<string>): string =>
     role ? ` (${role}${scope ? ` of ${scope.join(", ")}` : ""})` : "";

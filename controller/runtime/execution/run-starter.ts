@@ -29,7 +29,7 @@ import type { Leadership } from "../leadership.ts";
 import type { Planner } from "../planning/planner.ts";
 import type { RunRegistry } from "../run-registry.ts";
 import type { RunRecord, StartRunRequest } from "../run-requests.ts";
-import type { CheckTickets } from "../site-checks/check-tickets.ts";
+import type { CheckTickets, TicketVerdict } from "../site-checks/check-tickets.ts";
 import type { ExecutorRegistry } from "./executor-registry.ts";
 import type { Neighbours } from "./neighbours.ts";
 
@@ -84,7 +84,7 @@ export class RunStarter {
     return this.#keys.once(
       request,
       () => this.#startedBefore(request),
-      () => this.#start(request),
+      () => this.#checkAndStart(request),
     );
   }
 
@@ -107,12 +107,16 @@ export class RunStarter {
     return { ...summary, answer: { run, plan: run.run.plan } };
   }
 
-  async #start(request: StartRunRequest): Promise<StartedRun> {
-    const { leadership, store, clusters, runs, planner, jobRegistry, mustBeApproved } = this.#dependencies;
+  /** The ticket is checked before the cluster is claimed, so that a ticket system that hangs holds up no other request. */
+  #checkAndStart(request: StartRunRequest): Promise<StartedRun> {
+    const { leadership, checkTickets } = this.#dependencies;
     leadership.mustLead();
-    // This comes before the cluster is claimed, so that a ticket system that hangs holds up no other request.
-    const checking = request.parentJob ? null : this.#dependencies.checkTickets({ ...request, clusters: [request.cluster] });
-    const addTicketVerdict = checking && (await checking);
+    const checking = request.parentJob ? null : checkTickets({ ...request, clusters: [request.cluster] });
+    return checking ? checking.then((verdict) => this.#start(request, verdict)) : this.#start(request);
+  }
+
+  async #start(request: StartRunRequest, addTicketVerdict?: TicketVerdict): Promise<StartedRun> {
+    const { leadership, store, clusters, runs, planner, jobRegistry, mustBeApproved } = this.#dependencies;
     const lease = leadership.mustLead();
     if (!request.parentJob) mustFitRun(request.verb, request.options);
     if (!request.parentJob) validateWindowOptions(request);

@@ -39,8 +39,8 @@ import type { PresenceCollector } from "../agents/presence-collector.ts";
 import type { ProbeScheduler } from "../agents/probe-scheduler.ts";
 import type { Leadership } from "../leadership.ts";
 import type { RunRegistry } from "../run-registry.ts";
-import { describeTicket } from "../site-checks/check-tickets.ts";
 import { type AskSite, connectSiteChecks } from "../site-checks/ask-site.ts";
+import { describeTicket } from "../site-checks/check-tickets.ts";
 import { addSiteAnswers } from "../site-checks/plan-site-checks.ts";
 import type { JobThread } from "../thread/job-thread.ts";
 import { addDependentUnits } from "./ask-dependent-units.ts";
@@ -203,7 +203,12 @@ export class Planner {
         ...(isAlone && plan.refused.length === 0 ? warnOfUnusedOverrides(plan) : []),
         ...warnings.map((warning) => `${file}: ${warning}`),
       ],
-      notes: [...(isForPerson ? describeTicket(known.cluster, verb) : []), ...notNewest(known), ...versionGaps(observations, hosts, VERSION), ...plan.notes],
+      notes: [
+        ...(isForPerson ? describeTicket(known.cluster, verb) : []),
+        ...notNewest(known),
+        ...versionGaps(observations, hosts, VERSION),
+        ...plan.notes,
+      ],
     };
   }
 

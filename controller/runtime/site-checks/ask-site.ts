@@ -46,7 +46,9 @@ async function findFailure(
 ): Promise<string | null> {
   // Even in its encoded form, such a part of a path would lead to another page.
   if (/^\.{1,2}$/.test(ticket)) return `"${ticket}" cannot be a ticket`;
-  const target = new URL(url.replaceAll("{cluster}", cluster).replaceAll("{ticket}", encodeURIComponent(ticket.toWellFormed())));
+  const target = new URL(
+    url.replaceAll("{cluster}", cluster).replaceAll("{ticket}", encodeURIComponent(ticket.toWellFormed())),
+  );
   const token = tokenFile === undefined ? null : readSecret(tokenFile);
   const secrets = [token ?? "", ...target.searchParams.values()];
   const request = {
@@ -56,7 +58,8 @@ async function findFailure(
   } as const;
   if (query === undefined) return await callOutside({ ...request, url: target.href }).then(() => null);
   target.pathname = `${target.pathname.replace(/\/$/, "")}/api/v1/query`;
-  if (query.includes("{ticket}") && !/^[\w.:/#-]*$/.test(ticket)) return "a ticket with such characters cannot stand in a query";
+  if (query.includes("{ticket}") && !/^[\w.:/#-]*$/.test(ticket))
+    return "a ticket with such characters cannot stand in a query";
   target.searchParams.set("query", query.replaceAll("{cluster}", cluster).replaceAll("{ticket}", ticket));
   return evaluateSamples(await callOutside({ ...request, url: target.href, answerBytes: ANSWER_BYTES }));
 }

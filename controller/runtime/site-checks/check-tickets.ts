@@ -10,6 +10,7 @@ import { type GivenApproval, isStanding } from "../../cluster/approvals/approval
 import { applyOverrides, TICKET_RULE } from "../../cluster/plan/checks/overrides.ts";
 import type { Plan, Refusal } from "../../cluster/plan/plan-types.ts";
 import { listRebootNeighbours } from "../../cluster/plan/reboots.ts";
+import type { ClusterRegistry } from "../../store/cluster-registry.ts";
 import { hasDeadline, type JobScope } from "../../store/jobs/scope.ts";
 import { type AskSite, connectSiteChecks } from "./ask-site.ts";
 
@@ -29,7 +30,7 @@ export type TicketVerdict = (plans: readonly Plan[]) => Plan[];
 export type CheckTickets = (request: TicketRequest) => Promise<TicketVerdict> | null;
 
 export function createTicketCheck(
-  clusters: { all(): readonly { readonly cluster: Cluster }[] },
+  clusters: Pick<ClusterRegistry, "all">,
   askSite: AskSite = connectSiteChecks({}),
 ): CheckTickets {
   return (request) => {
@@ -43,14 +44,23 @@ export function createTicketCheck(
     );
     if (rules.length === 0) return null;
     if (options.overrides.includes(TICKET_RULE) && reason.trim() === "")
-      throw new MusterError("bad-input", `--override ${TICKET_RULE} needs a reason for the journal; add --reason "..."`);
-    const finding = rules.map(async (rule) => ({ cluster: rule.cluster, refusal: await findRefusal(request, rule, askSite) }));
+      throw new MusterError(
+        "bad-input",
+        `--override ${TICKET_RULE} needs a reason for the journal; add --reason "..."`,
+      );
+    const finding = rules.map(async (rule) => ({
+      cluster: rule.cluster,
+      refusal: await findRefusal(request, rule, askSite),
+    }));
     return Promise.all(finding).then((found) => (plans) => {
       const planned = new Set(plans.map(({ cluster }) => cluster));
       return plans.map((plan, index) => {
         // A cluster that only shares a host has no plan of its own.
         const own = found.filter(({ cluster }) => (planned.has(cluster) ? cluster === plan.cluster : index === 0));
-        const { refused, overridden } = applyOverrides(own.flatMap(({ refusal }) => refusal ?? []), options.overrides);
+        const { refused, overridden } = applyOverrides(
+          own.flatMap(({ refusal }) => refusal ?? []),
+          options.overrides,
+        );
         return { ...plan, refused: [...plan.refused, ...refused], overridden: [...plan.overridden, ...overridden] };
       });
     });
@@ -82,8 +92,13 @@ async function findRefusal(
 }
 
 const matches = (pattern: string, ticket: string): boolean =>
-  tryOr(() => runInNewContext("form.test(ticket)", { form: whole(pattern), ticket }, { timeout: MATCH_WITHIN_MS }), false);
+  tryOr(
+    () => runInNewContext("form.test(ticket)", { form: whole(pattern), ticket }, { timeout: MATCH_WITHIN_MS }),
+    false,
+  );
 
 /** For the notes of a plan. */
 export const describeTicket = ({ name, ticket }: Cluster, verb: Verb): string[] =>
-  ticket && isDisruptive(verb) ? [`A ${verb} of ${name} starts only with a --ticket that matches ${ticket.pattern}.`] : [];
+  ticket && isDisruptive(verb)
+    ? [`A ${verb} of ${name} starts only with a --ticket that matches ${ticket.pattern}.`]
+    : [];

@@ -98,7 +98,11 @@ function validateDeadline(verb: Verb, options: PlanOptions): void {
   const { withinMs, inWindow } = options;
   if (withinMs === undefined || isUnattendedRequest(options)) return;
   if (!isHonoured("withinSeconds", verb)) throw new MusterError("bad-input", `--within is for stop, not for ${verb}`);
-  if (inWindow) throw new MusterError("bad-input", `--within acts now and ${options.at ? "--at" : "--in-window"} waits; give one of them`);
+  if (inWindow)
+    throw new MusterError(
+      "bad-input",
+      `--within acts now and ${options.at ? "--at" : "--in-window"} waits; give one of them`,
+    );
   if (withinMs > LIMITS.withinSeconds * 1000)
     throw new MusterError("bad-input", `--within is at most ${LIMITS.withinSeconds / 3600}h`);
 }

@@ -64,7 +64,7 @@ const QUERIES: readonly Row[] = [
     query("why", `why ${RUN}`, ["GetRun", { run: RUN }], `/v1/runs/${RUN}`, `/runs/${RUN}`),
     query("log", `log ${RUN}`, ["GetLog", { run: RUN }], `/v1/runs/${RUN}/log`),
     query("node of a run", "", ["GetRunNode", { run: RUN, node: NODE }], `/v1/runs/${RUN}/nodes/${NODE}`),
-    query("timeline", `trace ${RUN}`, ["GetTimeline", { run: RUN }], `/v1/runs/${RUN}/timeline`),
+    query("timeline", "", ["GetTimeline", { run: RUN }], `/v1/runs/${RUN}/timeline`),
   ),
   ...onShapes(
     ["many"],
@@ -74,7 +74,11 @@ const QUERIES: readonly Row[] = [
 ];
 
 const listAdminRows = (folder: string): Row[] => [
-  { title: "user role", cli: "user role bench admin", grpc: ["SetRole", { name: "bench", role: "admin", who: "root" }] },
+  {
+    title: "user role",
+    cli: "user role bench admin",
+    grpc: ["SetRole", { name: "bench", role: "admin", who: "root" }],
+  },
   ...onShapes(
     ["many", "large", "history"],
     { title: "backup", cli: `backup ${folder}/bench.backup` },

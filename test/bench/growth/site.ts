@@ -86,8 +86,8 @@ export async function openSite({ name, product, writeFiles }: Shape, size: numbe
   await waitUntil("all clusters up", async () => {
     await sleep(REST_MS);
     const { epoch, clusters: shown } = await root.call("GetStatus", {});
-    const isSeen = ({ state, nodes }: (typeof shown)[number]): boolean =>
-      name === "degraded" ? nodes.some((node) => node.state === "up") : state === "up";
+    const isSeen = ({ up, declared }: (typeof shown)[number]): boolean =>
+      up >= (name === "degraded" ? declared - Math.floor(declared / 5) : declared);
     return epoch > 0 && shown.filter(isSeen).length === clusters.length;
   });
   await root.call("Invite", { kind: "user", name: "bench", role: "admin", who: "root" });

@@ -70,7 +70,12 @@ const steer = (verb: string, method: "Pause" | "Resume" | "Abort"): Row => ({
 });
 
 const STEERING: readonly Row[] = [
-  { ...steer("pause", "Pause"), before: stallRestart, finish: (site) => awaitRun(site, ["paused"]), after: finishPausedRun },
+  {
+    ...steer("pause", "Pause"),
+    before: stallRestart,
+    finish: (site) => awaitRun(site, ["paused"]),
+    after: finishPausedRun,
+  },
   {
     ...steer("resume", "Resume"),
     async before(site) {

@@ -2,8 +2,8 @@
 import type { MethodDefinition } from "@grpc/grpc-js";
 import type protobuf from "protobufjs";
 import type { Route } from "../../../controller/api/http/routes/route.ts";
-import { signOnRoutes } from "../../../controller/api/http/routes/sign-on-routes.ts";
 import { sessionRoutes } from "../../../controller/api/http/routes/session-routes.ts";
+import { signOnRoutes } from "../../../controller/api/http/routes/sign-on-routes.ts";
 import { ROUTES } from "../../../controller/api/http/routes/table.ts";
 import { watchRoutes } from "../../../controller/api/http/routes/watch-routes.ts";
 import { LIMITS } from "../../../shared/limits.ts";
@@ -147,7 +147,12 @@ const QUERY_CHARACTERS = LIMITS.httpHeaderBytes - 1024;
 
 export function listHttpCases(names: Names): Case[] {
   // Only their answers need the options.
-  const routes = [...ROUTES, ...sessionRoutes({} as never), ...signOnRoutes({} as never, undefined), ...watchRoutes({} as never)];
+  const routes = [
+    ...ROUTES,
+    ...sessionRoutes({} as never),
+    ...signOnRoutes({} as never, undefined),
+    ...watchRoutes({} as never),
+  ];
   return routes.flatMap((route) => {
     const rpc = route.rpc ?? "";
     const call = `${route.method} ${route.path}`;

@@ -1,12 +1,12 @@
 /** Who may ask for an approval, give it, and go without. The lists of members are real; only connections are made up. */
 import { expect, test } from "vitest";
 import { admit, type Members, memberId, remove, rightsOf, rightsOfActor } from "../../../controller/access/members.ts";
-import type { Rights } from "../../../shared/roles.ts";
 import { fleetAdmission } from "../../../controller/api/access.ts";
 import { encodePlanOptions } from "../../../controller/api/messages/plan-options.ts";
 import type { Approval } from "../../../controller/cluster/approvals/approval.ts";
 import { MusterError } from "../../../shared/errors.ts";
 import { type Caller, LOCAL } from "../../../shared/identity/caller.ts";
+import type { Rights } from "../../../shared/roles.ts";
 import { FakeOffice, noApprovals } from "./fake-orchestrator.ts";
 
 const NO_OPTIONS = { overrides: [], without: [], leader: null };

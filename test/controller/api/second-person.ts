@@ -39,6 +39,7 @@ export function needSecondPerson(office: FakeOffice): void {
   office.start = start;
   office.approvals = new Approvals({
     ...{ store: { state, write }, clock, mustLead: () => {}, mustBeFree: () => {}, onChange: () => office.change() },
+    checkTickets: () => null,
     plan: async ({ clusters: [cluster = ""], verb, options }) => {
       const plan = await office.plan(cluster, verb, options);
       return { id: plan.id, plans: [plan] };

@@ -63,7 +63,7 @@ const fleet = async (): Promise<Handlers> => {
     ...fleetHandlers(office, log, stopping),
     ...createReplicationCalls(null, () => office),
     ...memberCalls(await newFleet(), () => "ctl-1:7410", systemClock),
-    ...consoleCalls(({ who, identity }) => ({ link: `https://ctl-1:7411/#link=${who}${identity}`, untilMs: 1 })),
+    ...consoleCalls((_, who) => ({ link: `https://ctl-1:7411/#link=${who}`, untilMs: 1 })),
   };
   return (method) => (handlers as Readonly<Record<string, unknown>>)[method];
 };

@@ -2,6 +2,7 @@
  * All messages over NATS, by the second word of their subject. The bus drops a message whose handler throws, so an error is a right answer.
  */
 import { gzipSync } from "node:zlib";
+import { lastUseSchema } from "../../../controller/access/last-use.ts";
 import { memberSchema } from "../../../controller/access/member-list.ts";
 import {
   emptyObservations,
@@ -46,6 +47,7 @@ export const messages: Targets = {
   beat: ofType("ControllerBeat", (bytes) => controllerHeartbeatCodec.decode(bytes)),
   history: ofText(BATCH, (text) => [decodeBatch(Buffer.from(text)), decodeBatch(gzipSync(text))]),
   journal: ofText(EVENT, (text) => [decodeBody(text), parseSubject(`muster.journal.${text}`)]),
+  "last-use": ofText('[["user/ann",1],["token/deploy",2]]', (text) => lastUseSchema.parse(JSON.parse(text))),
   lease: ofText('{"journal":"j","epoch":1,"controller":"a","address":"b"}', (text) => JSON.parse(text)),
   member: ofText('{"kind":"user","name":"a","keys":[],"version":1}', (text) => memberSchema.parse(JSON.parse(text))),
   // Only its subject is read.

@@ -53,7 +53,9 @@ test("a play installs everything beside a site's drop-in, and a second one chang
   expect(first.output).not.toContain(PASSWORD);
   await expect.poll(async () => (await muster(hosts, "status --check")).exitCode, { timeout: 120_000 }).toBe(0);
   expect((await play()).changed).toEqual([]);
-  expect(await onEach(`cat ${DROP_IN}; stat -c %U:%a ${PASSWORD_FILE}`)).toEqual(nodes.map(() => `${OWN_TASK}\nroot:600`));
+  expect(await onEach(`cat ${DROP_IN}; stat -c %U:%a ${PASSWORD_FILE}`)).toEqual(
+    nodes.map(() => `${OWN_TASK}\nroot:600`),
+  );
   await expectExit(hosts, 0, `roll ${cluster} --before record --after own-task --no-canary --soak 0s --yes`);
   expect(await onEach("cat /root/recorded")).toEqual(nodes.map(() => PASSWORD));
 

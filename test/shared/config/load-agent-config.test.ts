@@ -58,7 +58,10 @@ test("the mistakes of all files are reported at once, each with its place", () =
 });
 
 test("a setting that cannot work is reported in the file that has it", () => {
-  const loaded = load({ "agent.yaml": "patching: { patchWithin: 2h }", "agent.d/a.yaml": "patching:\n  patch: [/etc]" });
+  const loaded = load({
+    "agent.yaml": "patching: { patchWithin: 2h }",
+    "agent.d/a.yaml": "patching:\n  patch: [/etc]",
+  });
   expect(() => checkConfig(loaded)).toThrow(/agent\.d\/a\.yaml:2: patching\.patch/);
 });
 

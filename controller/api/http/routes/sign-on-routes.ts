@@ -41,7 +41,10 @@ export function signOnRoutes(options: SessionOptions, singleSignOn: SingleSignOn
         reply: async (_, { header }) => {
           // The cookie would not come back under another name of this host.
           if (header("origin") !== new URL(url).origin)
-            throw new MusterError("bad-input", `single sign-on works only at ${url}, which is http.url of the controller`);
+            throw new MusterError(
+              "bad-input",
+              `single sign-on works only at ${url}, which is http.url of the controller`,
+            );
           const begun = await (await mustHave().provider).beginLogin(redirectUri);
           const cookie = `${ATTEMPT_COOKIE}=${access.signAttempt(begun.attempt)}; Path=/; HttpOnly; SameSite=Strict; Secure`;
           return { status: 200, body: { url: begun.url }, headers: { "set-cookie": cookie } };
@@ -55,7 +58,9 @@ export function signOnRoutes(options: SessionOptions, singleSignOn: SingleSignOn
       name: "finishSignOn",
       says: "Logs in with the provider's answer, which works once. The answer sets a cookie.",
       answers: sessionSchema,
-      body: z.strictObject({ query: z.string().max(8_000).describe("Of the address to which the provider has sent the browser.") }),
+      body: z.strictObject({
+        query: z.string().max(8_000).describe("Of the address to which the provider has sent the browser."),
+      }),
       answer: {
         is: "reply",
         reply: async ({ query }, { header }) => {

@@ -185,7 +185,8 @@ function guardRefusal(
   const drained = listDrainedNodes(request);
   const key = JSON.stringify([name, nodesBack, group.length > 0 && phase.name, drained.includes(self) && self]);
   const listDown = (): string[] => [...drained.filter((node) => node !== self), ...group];
-  const evaluator = evaluators.get(key) ?? createGuardEvaluator({ ...question, evaluate, down: listDown() }, requirement);
+  const evaluator =
+    evaluators.get(key) ?? createGuardEvaluator({ ...question, evaluate, down: listDown() }, requirement);
   evaluators.set(key, evaluator);
   const verdict = evaluator(self);
   if (verdict.holds === "yes") return [];

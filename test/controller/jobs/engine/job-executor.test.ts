@@ -112,6 +112,7 @@ class Life {
     this.jobs = new JobService({
       kinds: JOB_KINDS,
       ...{ ...parts, jobRegistry, executor: this.executor, mustLead: () => undefined, mustBeApproved: () => null },
+      checkTickets: () => null,
       plan: (scope) =>
         planJob({ ...parts, kinds: JOB_KINDS, jobRegistry, planner, runs: { all: () => [] } } as never, scope),
     });

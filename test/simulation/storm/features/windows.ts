@@ -70,7 +70,8 @@ export const windows: Feature = {
       });
       stage.witness.onEvent.add((log, _n, event) => {
         if (event.type !== "run-created" || !event.options?.at || !BOUND_VERBS.includes(event.plan.verb)) return;
-        if (event.atMs < Date.parse(event.options.at) - SLACK_MS) site.fault(`time: ${log} began before ${event.options.at}`);
+        if (event.atMs < Date.parse(event.options.at) - SLACK_MS)
+          site.fault(`time: ${log} began before ${event.options.at}`);
       });
       const isPausedElsewhere = ({ run }: { readonly run: Run }): boolean =>
         run.status.is === "paused" && run.cluster.name !== site.main.name;

@@ -27,7 +27,7 @@ test("a requirement holds or fails in the same words as if it were evaluated for
     const evaluate = (node: string) => assume(seen[names.indexOf(node)] ?? "unknown", `as seen on ${node}`);
     const common = { cluster, definition: atscale, without, down, waived, relaxed: false, boundNodes: {}, evaluate };
     const results = names.map(createGuardEvaluator(common, requirement));
-    const words = ({ holds, evidence }) => ({ holds, evidence });
+    const words = ({ holds, evidence }: (typeof results)[number]) => ({ holds, evidence });
     const oneByOne = names.map((name) => evaluateRequirement({ ...common, self: name }, requirement));
     expect(results.map(words)).toEqual(oneByOne.map(words));
     shared += names.length - new Set(results).size;
