@@ -3,8 +3,14 @@
 import type { Procedure } from "../definition/procedures.ts";
 import { memoizeLast } from "../memoize-last.ts";
 import type { RolloutDefaults } from "./rollout.ts";
-import type { TicketRule } from "./ticket.ts";
 import type { Windows } from "./windows.ts";
+
+export interface TicketRule {
+  /** A regular expression that the whole ticket must match. */
+  readonly pattern: string;
+  /** The check of controller.yaml that confirms it. */
+  readonly check?: string | undefined;
+}
 
 /** A loaded cluster: the file's nodes in file order, with all defaults filled in. */
 export interface Cluster {

@@ -14,4 +14,3 @@ export const ticketSchema = z.strictObject({
   /** The check of controller.yaml that confirms it. There {ticket} stands for the ticket. */
   check: siteCheckName.optional(),
 });
-export type TicketRule = z.infer<typeof ticketSchema>;

@@ -38,12 +38,10 @@ export const oidcSchema = z.strictObject({
     .refine((ms) => ms > 0 && ms <= LONGEST_SESSION_MS, "write a duration above 0, up to 12h")
     .prefault("12h"),
   /** By group: its role, and the clusters for which that counts. A person gets the roles of all their groups. */
-  groups: z
-    .record(
-      word,
-      z.strictObject({ role: z.enum(ROLES), clusters: z.array(clusterName).min(1).max(LIMITS.needs).optional() }),
-    )
-    .refine((groups) => Object.keys(groups).length > 0, "name at least one group, such as dba: { role: operator }"),
+  groups: z.record(
+    word,
+    z.strictObject({ role: z.enum(ROLES), clusters: z.array(clusterName).min(1).max(LIMITS.needs).optional() }),
+  ),
 });
 
 export type OidcConfig = z.infer<typeof oidcSchema>;

@@ -214,11 +214,11 @@ function messageSchema(type: protobuf.Type, refer: (name: string) => Schema): Sc
     return [field.name, { ...schema, ...(field.comment ? { description: field.comment } : {}) }];
   });
   const described = type.comment ? { description: type.comment } : {};
-  // An answer has every field: one that is not set is empty, 0 or null.
+  // An answer has every field that is not declared optional: one that is not set is empty, 0 or null.
   return {
     type: "object",
     ...described,
-    required: Object.keys(type.fields),
+    required: type.fieldsArray.filter(({ options }) => !options?.proto3_optional).map(({ name }) => name),
     properties: Object.fromEntries(properties),
   };
 }

@@ -8,13 +8,13 @@ import { AgentHome, Caller, type Done, FENCE, promised, soon } from "./support/a
 const SOON = { timeout: 60_000 };
 const SLOW = "c.1/1/n1/slow/1";
 
-async function startAgent() {
+async function startAgent({ hasTasks }: { hasTasks: boolean }) {
   const home = new AgentHome();
   onTestFinished(() => home.remove());
   mkdirSync(join(home.folder, "agent.d"));
   const save = (text: string) => writeFileSync(join(home.folder, "agent.d/site.yaml"), text);
   // An agent in a rehearsal offers tasks only on a simulated host.
-  const simulated = `rehearsal: { sysroot: ${home.folder} }\n`;
+  const simulated = hasTasks ? `rehearsal: { sysroot: ${home.folder} }\n` : "";
   save(simulated);
   const agent = await home.start();
   const caller = new Caller(agent.address, home.folder);
@@ -30,7 +30,7 @@ async function startAgent() {
 }
 
 test("it takes new tasks without a restart, and keeps them if the next file is invalid", async () => {
-  const { agent, describe, reload, listTasks } = await startAgent();
+  const { agent, describe, reload, listTasks } = await startAgent({ hasTasks: true });
   const { start } = await describe();
   reload("tasks: { change: { run: [/bin/true] } }");
   await expect.poll(listTasks, SOON).toEqual(["change"]);
@@ -49,7 +49,7 @@ test("it takes new tasks without a restart, and keeps them if the next file is i
 });
 
 test("observeOnly takes effect too, and a running command goes on", async () => {
-  const { home, agent, caller, describe, reload } = await startAgent();
+  const { home, agent, caller, describe, reload } = await startAgent({ hasTasks: false });
   const { start } = await describe();
   await caller.execute(SLOW);
   await expect.poll(() => home.marks(), SOON).toBe(1);

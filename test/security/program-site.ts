@@ -1,7 +1,7 @@
 /** Two real controllers, and what the examples of docs/programs.md need to call them. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect } from "vitest";
+import { expect, vi } from "vitest";
 import { ROOT } from "../architecture/source-files.ts";
 import { PATIENTLY, TestFleet } from "./fleet.ts";
 
@@ -15,9 +15,9 @@ export async function openProgramSite() {
   await Promise.all([fleet.startController("c1"), fleet.startAgent("h1")]);
   await fleet.startStandby("c2");
   const root = fleet.root();
-  await expect
-    .poll(async () => (await root.call("MakePlan", { cluster: "shop", verb: "restart" })).refused, PATIENTLY)
-    .toEqual([]);
+  const mustPass = async () =>
+    expect((await root.call("MakePlan", { cluster: "shop", verb: "restart" })).refused).toEqual([]);
+  await vi.waitFor(mustPass, PATIENTLY);
   const { token } = await root.call("CreateApiToken", {
     name: "deploy",
     role: "operator",

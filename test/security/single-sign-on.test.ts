@@ -241,9 +241,10 @@ test("with the provider hanging, and then gone, three controllers take the site 
   await startAll();
   expect((await post("/v1/sign-on", {})).body).toMatchObject({ status: 503, code: "provider-away" });
   expect((await showSession(browser, "c3")).status).toBe(200);
-  await expect.poll(() => runMuster(fleet, "start shop --yes", { user: "ann", at: "c2" }), PATIENTLY).toContain("alee");
+  await expect.poll(() => runMuster(fleet, "start shop --yes", { user: "ann", at: "c2" }), PATIENTLY).toContain("UP");
   expect(fleet.isUp("h1")).toBe(true);
+  expect((await fleet.root().call("ListRuns", {})).runs[0]).toMatchObject({ verb: "start", who: "alee" });
   await fleet.run(fleet.as("ann.lee"), "stop");
-  await fleet.run(fleet.root("c3"), "start");
+  await fleet.run(fleet.root(), "start");
   expect(await runMuster(fleet, "logout", { user: "ann" })).toContain("Logged out");
 });

@@ -42,6 +42,7 @@ test("a token works at every controller, over HTTP, gRPC and the command line, u
   await expect.poll(async () => (await readStatus(token, "c2")).status, PATIENTLY).toBe(200);
   await fleet.run(fleet.withToken(token, "c2"), "stop");
   const variables = { MUSTER_TOKEN: token, MUSTER_CA: fleet.certificateOf("c1").ca };
+  expect(await runMuster(fleet, "start shop --yes", { variables, exit: 2 })).toContain("needs a controller's address");
   await runMuster(fleet, "start shop --yes", { user: "pipeline", variables });
   expect((await fleet.root().call("ListRuns", {})).runs.map(({ who }) => who)).toEqual([
     "token:deploy",

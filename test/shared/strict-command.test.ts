@@ -9,6 +9,7 @@ const VALUES = [
   ["11s", "22s"],
   ["a=11", "b=22"],
   ["a:11", "a:22"],
+  ["11:11", "22:22"],
 ];
 
 const createMuster = () => createProgram(expect.unreachable as never, expect.unreachable as never);

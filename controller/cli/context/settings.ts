@@ -57,9 +57,9 @@ export function addGlobalOptions(program: Command): Command {
 }
 
 /** Throws UsageError. */
-export function readSettings(flags: Flags, env: Env, verb: string): Settings {
+export function readSettings(flags: Flags, env: Env, command: string): Settings {
   const only = FORMS_OF_ONE[flags.output];
-  if (only !== undefined && verb !== only)
+  if (only !== undefined && command !== only)
     throw new UsageError(`-o ${flags.output} is a form of \`muster ${only}\` only`, "use -o table or -o json");
   const login = findLogin(env);
   const controller = flags.controller ?? (env.MUSTER_CONTROLLER || login?.controller || DEFAULT_CONTROLLER);
@@ -72,9 +72,11 @@ export function readSettings(flags: Flags, env: Env, verb: string): Settings {
   const book = login && !isNamed ? openAddressBook(env) : undefined;
   const common = { isNamed, book, controller, output: flags.output };
   // These two use only what is stored, and the first takes --ca alone.
-  if (verb === "login" || verb === "logout") return { ...common, tls: undefined };
-  if (env.MUSTER_TOKEN && !(flags.cert ?? env.MUSTER_CERT))
-    return { ...common, tls: undefined, bearer: readToken(env.MUSTER_TOKEN.trim(), flags.ca ?? env.MUSTER_CA) };
+  if (command === "login" || command === "logout") return { ...common, tls: undefined };
+  const token = env.MUSTER_TOKEN?.trim();
+  // A script may keep a join token in this variable.
+  if (token && !token.startsWith("muster1.") && !(flags.cert ?? env.MUSTER_CERT))
+    return { ...common, tls: undefined, bearer: readToken(token, controller, flags.ca ?? env.MUSTER_CA) };
   const named = tlsOf(flags, env);
   return { ...common, tls: named ?? login?.tls, bearer: named ? undefined : login?.bearer };
 }
@@ -86,7 +88,10 @@ function findLogin(env: Env): { controller: string; tls?: TlsConfig; bearer?: Be
   return counts ? { controller: session.controller, bearer: session } : certified;
 }
 
-function readToken(token: string, caFile: string | undefined): BearerLogin {
+function readToken(token: string, controller: string, caFile: string | undefined): BearerLogin {
+  // On the socket the caller would be root, whatever the token allows.
+  if (controller.startsWith("unix:"))
+    throw new UsageError("MUSTER_TOKEN needs a controller's address", "set MUSTER_CONTROLLER to HOST:PORT");
   if (!/^[\x21-\x7e]+$/.test(token)) throw new UsageError("MUSTER_TOKEN is not one word", "set it to the token alone");
   if (!caFile)
     throw new UsageError(

@@ -118,8 +118,10 @@ export class RunStarter {
   async #start(request: StartRunRequest, addTicketVerdict?: TicketVerdict): Promise<StartedRun> {
     const { leadership, store, clusters, runs, planner, jobRegistry, mustBeApproved } = this.#dependencies;
     const lease = leadership.mustLead();
-    if (!request.parentJob) mustFitRun(request.verb, request.options);
-    if (!request.parentJob) validateWindowOptions(request);
+    if (!request.parentJob) {
+      mustFitRun(request.verb, request.options);
+      validateWindowOptions(request);
+    }
     if ((request.options.manual || request.options.step) && request.onPause === "abort")
       throw new MusterError("bad-input", "--manual and --step wait for a person; leave out --on-pause abort");
     // Only a job covers every cluster of the host.

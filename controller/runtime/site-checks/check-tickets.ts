@@ -1,7 +1,6 @@
 /** Checks the ticket of a change before it starts, for the clusters whose files ask for one. */
 import { runInNewContext } from "node:vm";
-import type { Cluster } from "../../../shared/cluster/cluster.ts";
-import type { TicketRule } from "../../../shared/cluster/ticket.ts";
+import type { Cluster, TicketRule } from "../../../shared/cluster/cluster.ts";
 import { whole } from "../../../shared/definition/options.ts";
 import { MusterError, tryOr } from "../../../shared/errors.ts";
 import { isDisruptive } from "../../../shared/job-need.ts";
@@ -17,7 +16,7 @@ import { type AskSite, connectSiteChecks } from "./ask-site.ts";
 /** A careless pattern can take for ever on a long text, and would block the controller. */
 const MATCH_WITHIN_MS = 200;
 
-export interface TicketRequest extends JobScope {
+interface TicketRequest extends JobScope {
   readonly ticket: string;
   readonly reason: string;
   readonly approval?: GivenApproval | null | undefined;

@@ -793,7 +793,7 @@ export interface Order {
     /** Estimated time left; -1 if it is paused, waits, is overdue, or has steps ahead that were never measured. */
     leftMs: number;
     /** As `Run.patch`. */
-    patch: string;
+    patch?: string;
 }
 export interface OrderPlan {
     /** Digest of the steps and of every plan. */
@@ -1226,7 +1226,7 @@ export interface Run {
      * Only in a stream with `patches`: a JSON Patch (RFC 6902) of the message before, as JSON with every field in lowerCamelCase and
      * 64-bit integers as numbers. No other field is then set.
      */
-    patch: string;
+    patch?: string;
 }
 export interface RunInfo {
     id: string;

@@ -106,21 +106,24 @@
 #oidc:
 # Exactly as the provider writes it.
 #  issuer: https://login.example.com
-# The client that you have registered there, and a file with its secret. Default: no secret.
+# The client that you have registered there.
 #  clientId: muster
+# A file with its secret. Default: it has none.
 #  clientSecretFile: /etc/muster/secrets/oidc
 # The authority of the provider's certificate. Default: the public authorities.
 #  ca: /etc/muster/login-ca.pem
 # Asked for in addition to openid.
 #  scopes: [profile, email]
-# The claims with a person's name and groups. Default of the name: preferred_username, or else email, upn or sub.
+# Which claims to read.
 #  claims:
+# A person's name. Default: preferred_username, or else email, upn or sub.
 #    name: preferred_username
+# Their groups.
 #    groups: groups
 # At most 12h.
 #  sessionLasts: 12h
-# The role of each group, and optionally the clusters for which it counts.
-#  groups: { dba: { role: operator, clusters: [bi-prod] } }
+# The role of each group, and optionally the clusters for which it counts: { dba: { role: operator, clusters: [bi-prod] } }
+#  groups: {}
 
 # The UPS to watch through NUT's upsd. Muster only reports until: muster ups arm. See: muster docs power. Default: none.
 #ups:

@@ -31,15 +31,12 @@ async function openNpmProvider(redirectUris: string[]): Promise<LoginProvider> {
 }
 
 async function openGlewlwyd(redirectUris: string[]): Promise<LoginProvider> {
-  const granted = new Set<string>();
   return {
     ...(await startGlewlwyd(redirectUris)),
     async signIn(page, user) {
       await page.getByPlaceholder("Your username").fill(user);
       await page.getByPlaceholder("Your password").fill(PASSWORD);
       await page.getByRole("button", { name: "OK" }).click();
-      if (!granted.has(user)) await page.getByRole("button", { name: "Grant access" }).click();
-      granted.add(user);
       await page.getByRole("button", { name: "Continue" }).click();
     },
   };
@@ -122,7 +119,7 @@ describe.skipIf(whySkipped !== "")(`single sign-on${whySkipped}`, () => {
       await runMuster(fleet, "approve shop --yes", { user: "bob" });
       await runMuster(fleet, "watch shop", { user: "ann" });
       for (const run of ["shop.1", "shop.2"])
-        expect(await runMuster(fleet, `log ${run}`)).toMatch(/ann@example\.com.*approved by bob@example\.com/s);
+        expect(await runMuster(fleet, `log ${run}`)).toMatch(/ann@example\.com.*bob@example\.com approved/s);
 
       await provider.setGroups("ann", ["choir"]);
       await (await logIn("ann", "/")).see("is in none of the groups");

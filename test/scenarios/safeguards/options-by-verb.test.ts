@@ -8,11 +8,11 @@ import { SiteTasks } from "../../simulation/hosts/site-tasks.ts";
 import { loadBundled, writeCluster } from "../../simulation/products/model.ts";
 import { modelFleet, openCli } from "../drain/virtual-cli.ts";
 
-const FOR_ORDERS = ["powerOff", "powerOn", "keepOn", "withinSeconds", "inWindow"];
+const FOR_ORDERS = ["powerOff", "powerOn", "keepOn", "withinSeconds", "inWindow", "at"];
 /** What only repeats the request, or follows from the time. */
 const ECHOES = /^(id|pin|options|command|commands|next|.*Ms)$/;
 
-const listValues = (node: string): Partial<Record<OptionName, unknown>> => ({
+const listValues = (node: string, wallMs: number): Partial<Record<OptionName, unknown>> => ({
   overrides: ["window", "needs-down", "drained-by-other"],
   without: [node],
   leader: node,
@@ -25,6 +25,7 @@ const listValues = (node: string): Partial<Record<OptionName, unknown>> => ({
   withinSeconds: 60,
   nodes: [node],
   soak: "7m",
+  at: new Date(wallMs + 86_400_000).toISOString(),
   before: "change",
   whileDown: "change",
   after: "change",
@@ -92,7 +93,7 @@ test.for(Object.keys(VERBS))("each option of %s changes its plan, warns, or is r
           Object.fromEntries(Object.entries(world.layout).map(([one, roles]) => [`x${one}`, roles])),
         ),
       );
-    const changed = await plan(name, { [name]: listValues(node)[name] ?? true });
+    const changed = await plan(name, { [name]: listValues(node, fleet.stage.clock.wall())[name] ?? true });
     const effect = findEffect(name, readVerb(verb));
     const isRefused = /^error|"refused":\[\{/.test(changed);
     expect

@@ -8,6 +8,7 @@ import {
   readdirSync,
   readFileSync,
   readlinkSync,
+  rmSync,
   statSync,
   writeFileSync,
 } from "node:fs";
@@ -62,7 +63,7 @@ api_prefix = "api"
 static_files_path = "${folder}/webapp/"
 static_files_mime_types = (${types.join(", ")})
 log_mode = "console"
-log_level = "WARNING"
+log_level = "ERROR"
 cookie_secure = 0
 admin_scope = "g_admin"
 profile_scope = "g_profile"
@@ -80,6 +81,7 @@ export async function startGlewlwyd(redirectUris: string[]) {
   const [port = 0] = await freePorts(1);
   const url = `http://localhost:${port}`;
   copyResolved(join(TREE, "usr/share/glewlwyd/webapp"), join(folder, "webapp"));
+  rmSync(join(folder, "webapp/config.json"), { recursive: true, force: true });
   copyFileSync(join(TREE, "usr/share/glewlwyd/templates/config.json"), join(folder, "webapp/config.json"));
   const database = new DatabaseSync(join(folder, "glewlwyd.db"));
   database.exec(readFileSync(join(TREE, "usr/share/dbconfig-common/data/glewlwyd/install/sqlite3"), "utf8"));

@@ -11,7 +11,8 @@ import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from "jose";
 import Provider from "oidc-provider";
 import { ask } from "../http-client.ts";
 
-export const CLIENT_ID = "muster";
+const CLIENT_ID = "muster";
+const ARTIFACTS = ["AccessToken", "DeviceCode", "Grant", "IdToken", "Interaction", "RefreshToken", "Session"];
 const LOGIN_FORM = '<!doctype html><form><label>User <input name="user"></label><button>Sign in</button></form>';
 
 export async function createSigningKey(kid: string) {
@@ -49,6 +50,7 @@ export async function startNpmProvider(redirectUris: string[], accounts: Record<
       cookies: { keys: ["for a test"] },
       claims: { profile: ["preferred_username", "groups"], email: ["email"] },
       features: { devInteractions: { enabled: false }, deviceFlow: { enabled: true } },
+      ttl: Object.fromEntries(ARTIFACTS.map((name) => [name, 600])),
       issueRefreshToken: () => true,
       findAccount: (_: unknown, sub: string) =>
         accounts[sub] && { accountId: sub, claims: () => ({ sub, ...accounts[sub] }) },

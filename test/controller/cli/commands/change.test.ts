@@ -52,7 +52,7 @@ describe("stop without a terminal", () => {
       onPause: "ask",
     });
     const flags = { overrides: ["replica-lag:bi-03"], without: ["bi-05", "bi-06"], leader: "bi-02" };
-    const ofHosts = { hosts: [], job: "", outage: [], parallel: 0, reboot: "" };
+    const ofHosts = { at: "", hosts: [], job: "", outage: [], parallel: 0, reboot: "" };
     const ofPower = { powerOff: false, powerOn: false, keepOn: [], wholeSite: false, withinSeconds: 0 };
     expect(start?.options).toEqual({
       ...flags,

@@ -44,7 +44,7 @@ test("a job that has missed its time asks a person", async () => {
 test("the time must be in a window, unless that is overridden, and then the job still waits", async () => {
   const fleet = await openFleet(WINDOWED);
   expect((await fleet.order("stop", AT)).plan?.plans[0]?.refused).toMatchObject([
-    { rule: "window", override: "window" },
+    { rule: "window", override: "--override window" },
   ]);
   expect(
     (await fleet.call("PlanOrder", { verb: "stop", all: true, options: { at: "2027-05-01T22:10:00Z" } })).plans[0]

@@ -71,7 +71,9 @@ test("work on a shared host needs the ticket too, and is asked about it once", a
 
 test("a ticket system that is down refuses, unless a person overrides it with a reason", async () => {
   const { startRun, call } = await openSite();
-  expect(await startRun("stop", { ticket: "CHG-503" })).toMatchObject([{ rule: "ticket", override: "ticket" }]);
+  expect(await startRun("stop", { ticket: "CHG-503" })).toMatchObject([
+    { rule: "ticket", override: "--override ticket" },
+  ]);
   await expect(startRun("stop", { ticket: "CHG-503", ...OVERRIDE, reason: "" })).rejects.toThrow("needs a reason");
   expect(await startRun("stop", { ticket: "CHG-503", ...OVERRIDE })).toEqual([]);
   expect((await call("GetLog", { run: "store.1" })).entries[0]?.says).toMatch(/overrode ticket.*503/);
