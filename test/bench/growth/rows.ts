@@ -63,8 +63,12 @@ const QUERIES: readonly Row[] = [
     ),
     query("why", `why ${RUN}`, ["GetRun", { run: RUN }], `/v1/runs/${RUN}`, `/runs/${RUN}`),
     query("log", `log ${RUN}`, ["GetLog", { run: RUN }], `/v1/runs/${RUN}/log`),
-    query("node of a run", "", ["GetRunNode", { run: RUN, node: NODE }], `/v1/runs/${RUN}/nodes/${NODE}`),
     query("timeline", "", ["GetTimeline", { run: RUN }], `/v1/runs/${RUN}/timeline`),
+  ),
+  // The recorded runs of the history are of other nodes.
+  ...onShapes(
+    ["large"],
+    query("node of a run", "", ["GetRunNode", { run: RUN, node: NODE }], `/v1/runs/${RUN}/nodes/${NODE}`),
   ),
   ...onShapes(
     ["many"],
