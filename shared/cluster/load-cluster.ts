@@ -135,11 +135,18 @@ function validateCluster(definitions: Definitions, file: string, text: string, f
   return { cluster, definition: withFeatureFlags(definition, options.values) };
 }
 
-const AGENT_KEYS: readonly string[] = ["observeOnly", "pinnedOptions", "patching"];
+const AGENT_KEYS: readonly string[] = ["observeOnly", "pinnedOptions", "patching", "tasks"];
+const CONTROLLER_KEYS: readonly string[] = ["ups", "notifications", "checks", "oidc"];
 
 function explainMisplacedKey(problem: Problem, definition: Definition | undefined): Problem {
   const isAbout = (key: string): boolean => problem.message.startsWith(describeUnknownKey(key));
   if (AGENT_KEYS.some(isAbout)) return { ...problem, fix: "it belongs in /etc/muster/agent.yaml on each host" };
+  if (CONTROLLER_KEYS.some(isAbout)) return { ...problem, fix: "it belongs in /etc/muster/controller.yaml" };
+  if (/^approval\.\d+ is "(patch|drain|return)"/.test(problem.message))
+    return {
+      ...problem,
+      fix: `write one of: ${PROCEDURES.join(", ")}. Any of them covers patches, roll covers drains, and start covers returns`,
+    };
   const option = Object.keys(definition?.options ?? {}).find(isAbout);
   return option ? { ...problem, fix: `it is an option: write \`options: { ${option}: ... }\`` } : problem;
 }

@@ -5,9 +5,11 @@
  */
 import { createHash } from "node:crypto";
 import { dirname, join } from "node:path";
-import { inspectData, inspectDocument, type ReadDocument, readDocument } from "../document/read.ts";
+import type { z } from "zod";
+import { type Inspected, inspectData, inspectDocument, type ReadDocument } from "../document/read.ts";
 import { readText } from "../document/read-text.ts";
-import { InputError } from "../errors.ts";
+import { repairData } from "../document/repair-data.ts";
+import { InputError, type Problem } from "../errors.ts";
 import { LIMITS } from "../limits.ts";
 import { checkedDefinition } from "./checked-definition.ts";
 import { asEvaluatedOnce, withValues } from "./conditions/named-values.ts";
@@ -49,7 +51,25 @@ type PackedScripts = Readonly<Record<string, string>>;
 
 /** Throws InputError with every problem at once. */
 export function readDefinition(file: string, text: string, packed?: PackedScripts): Definition {
-  const { scripts, reportedAs, isShort, ...written } = writtenDefinition(file, text, packed);
+  const found: Problem[] = [];
+  try {
+    const definition = checkMeaning(writtenDefinition(file, text, packed, found));
+    if (found.length === 0) return definition;
+  } catch (error) {
+    if (!(error instanceof InputError) || found.length === 0) throw error;
+    addProblems(found, error.problems);
+  }
+  throw new InputError(found.toSorted((a, b) => a.line - b.line).slice(0, LIMITS.problems));
+}
+
+/** A later problem on a line that already has one is usually its consequence. */
+function addProblems(found: Problem[], later: readonly Problem[]): void {
+  const lines = new Set(found.map(({ line }) => line));
+  found.push(...later.filter(({ line }) => !lines.has(line)));
+}
+
+function checkMeaning({ scripts, reportedAs, isShort, ...written }: WrittenDefinition): Definition {
+  const { file, text } = written;
   const { value, warnings } = upgradeDefinition(written);
   const document = { ...written, value };
   const unfit = badValues(document);
@@ -93,17 +113,35 @@ export interface WrittenDefinition extends ReadDocument<DefinitionFile>, Pick<Ex
   readonly isShort: boolean;
 }
 
-/** With its short forms written out, without its values filled in, with the line of each part. Throws InputError if it does not fit the schema. */
-export function writtenDefinition(file: string, text: string, packed?: PackedScripts): WrittenDefinition {
+/**
+ * With its short forms written out, without its values filled in, with the line of each part. Throws InputError if it does not fit the
+ * schema. With `found`, the mistakes that can be worked around are added to that list instead.
+ */
+export function writtenDefinition(
+  file: string,
+  text: string,
+  packed?: PackedScripts,
+  found?: Problem[],
+): WrittenDefinition {
+  const conform = <T>(inspected: Inspected<T>, schema: z.ZodType<T>): { raw: unknown; value: T } => {
+    const { problems, raw, value } = inspected;
+    if (problems.length === 0 && value !== null) return { raw, value };
+    const repaired = found ? repairData(raw, schema) : null;
+    if (!found || repaired === null) throw new InputError(problems);
+    addProblems(found, problems);
+    return { raw: repaired, value: schema.parse(repaired) };
+  };
   // The pattern only spares files of the first format a second reading.
   const short = /format["']?\s*:\s*["']?\d/.test(text) ? inspectDocument(file, text, shortSchema) : null;
-  if (!short || !Object.hasOwn(short.raw ?? {}, "format"))
-    return { ...readDocument(file, text, definitionSchema), scripts: new Map(), reportedAs: {}, isShort: false };
-  if (short.problems.length > 0) throw new InputError(short.problems);
+  if (!short || !Object.hasOwn(short.raw ?? {}, "format")) {
+    const document = inspectDocument(file, text, definitionSchema);
+    const { value } = conform(document, definitionSchema);
+    return { value, file, text, lineOf: document.lineOf, scripts: new Map(), reportedAs: {}, isShort: false };
+  }
   const read = (name: string): string => packed?.[name] ?? readScript(file, name);
-  const { data, lineOf, ...more } = expandShortForms({ file, written: short.raw, lineOf: short.lineOf, read });
-  const { value, problems } = inspectData(file, data, definitionSchema, lineOf);
-  if (value === null) throw new InputError(problems);
+  const written = conform(short, shortSchema).raw;
+  const { data, lineOf, ...more } = expandShortForms({ file, written, lineOf: short.lineOf, read });
+  const { value } = conform(inspectData(file, data, definitionSchema, lineOf), definitionSchema);
   return { value, file, text, lineOf, ...more, isShort: true };
 }
 

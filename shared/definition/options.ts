@@ -128,7 +128,7 @@ function whatIsWrong(declaration: OptionDefinition, value: unknown): string | nu
     case "duration":
       return isDuration(value) ? null : DURATION_FIX;
     case "text":
-      return isText(value, whole(declaration.pattern)) ? null : `write a text that matches ${declaration.pattern}`;
+      return isText(value, whole(declaration.pattern)) ? null : `write a string that matches ${declaration.pattern}`;
     case "choice":
       return typeof value === "string" && declaration.of.includes(value)
         ? null

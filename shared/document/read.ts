@@ -9,9 +9,10 @@ import type { YamlError, YamlNode } from "./compose-yaml.ts";
 import { isNormalText, normalizeText } from "./decode-text.ts";
 import { fitSchema, knownKeys, sketchMap } from "./fit-schema.ts";
 import { buildLineIndex, type LineIndex } from "./line-index.ts";
-import { oneOf, shorten } from "./nearest.ts";
+import { nearest, oneOf, shorten } from "./nearest.ts";
 import { listEntries, parseYaml } from "./parse-yaml.ts";
 import { readText } from "./read-text.ts";
+import { selectBranch } from "./repair-data.ts";
 
 type LineOf = (path: readonly PropertyKey[]) => number;
 
@@ -130,13 +131,14 @@ export function readDocumentFile<T>(file: string, schema: z.ZodType<T>): ReadDoc
 
 const FIXES: Readonly<Record<string, string>> = {
   RESOURCE_EXHAUSTION: "no real file needs as much: is it the right one?",
-  NON_STRING_KEY: "write a text as key",
+  NON_STRING_KEY: "use a string as the key",
   DUPLICATE_KEY: "keep one of them",
-  MULTIPLE_DOCS: "put each in a file of its own: one cluster a file",
+  MULTIPLE_DOCS: "put each in a file of its own: one cluster per file",
   ALIASES: "write fewer of them",
-  BAD_ALIAS: "define it with &NAME first, or quote a text that begins with *",
+  BAD_ALIAS: "define it with &NAME first, or quote a string that begins with *",
   TAB_AS_INDENT: "indent with spaces",
 };
+const CHANGE_VALUE = "change this value";
 const NOT_TEXT = {
   message: "it has NUL bytes: it is binary, UTF-32, UTF-16 without a byte order mark, or a mix of encodings",
   fix: "save it as plain text in UTF-8",
@@ -181,28 +183,28 @@ function explain(issue: z.core.$ZodIssue, file: string, lineOf: LineOf, schema: 
       ];
     case "invalid_union":
       if (issue.errors.length === 0)
-        return [{ file, line: lineOf(issue.path), message: `${where}: ${issue.message}`, fix: "correct it" }];
-      return nearest(issue).flatMap((inner) =>
+        return [{ file, line: lineOf(issue.path), message: `${where}: ${issue.message}`, fix: CHANGE_VALUE }];
+      return selectBranch(issue).flatMap((inner) =>
         explain({ ...inner, path: [...issue.path, ...inner.path] } as z.core.$ZodIssue, file, lineOf, schema),
       );
     default:
       return [
-        { file, line: lineOf(issue.path), message: `${where}: ${issue.message}`, fix: hint(issue) ?? "correct it" },
+        { file, line: lineOf(issue.path), message: `${where}: ${issue.message}`, fix: hint(issue) ?? CHANGE_VALUE },
       ];
   }
 }
 
 export const describeUnknownKey = (key: string): string => `unknown key "${shorten(key)}"`;
 
-const rightKey = (key: string, known: readonly string[]) =>
-  known.length > 0 ? oneOf(key, known) : "remove it, or see the schema for the right name";
+/** A longer list of keys is not read. */
+const MAX_KEYS_LISTED = 30;
 
-/** The branch of a union that the writer most likely meant: its issues lie deepest. */
-function nearest(issue: z.core.$ZodIssueInvalidUnion): readonly z.core.$ZodIssue[] {
-  const depth = (branch: readonly z.core.$ZodIssue[]) => branch.reduce((max, i) => Math.max(max, i.path.length), 0);
-  const misfit = ([first]: readonly z.core.$ZodIssue[]) => Number(first?.code === "invalid_type");
-  const ranked = issue.errors.toSorted((a, b) => depth(b) - depth(a) || misfit(a) - misfit(b) || a.length - b.length);
-  return ranked[0]?.slice(0, LIMITS.problems) ?? [];
+function rightKey(key: string, known: readonly string[]): string {
+  if (known.includes(key)) return "it cannot be combined with the other keys of this entry: remove it";
+  const distinct = [...new Set(known)];
+  if (distinct.length > 0 && distinct.length <= MAX_KEYS_LISTED) return oneOf(key, distinct);
+  const near = nearest(key, distinct);
+  return near.length > 0 ? `did you mean ${near.join(" or ")}?` : "remove it, or see the schema for the right name";
 }
 
 /** A schema says what to write instead through `params.fix` of a custom issue. */
@@ -224,7 +226,7 @@ const article = (expected: string) =>
     record: "a map",
     object: "a map",
     array: "a list: [a, b]",
-    string: "a text",
+    string: "a string",
     number: "a number",
     boolean: "true or false",
     int: "a whole number",

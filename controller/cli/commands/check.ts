@@ -7,7 +7,7 @@ export function addCheck(program: MusterCommand): void {
     .command("check")
     .summary("check cluster files and product definitions")
     .description(
-      "Checks cluster files and product definitions, here, without a controller. Every error at once, each with its line.",
+      "Checks cluster files, product definitions, agent.yaml and controller.yaml, without a controller. It lists every error with its line.",
     )
     .argument("<file...>", "cluster files, product definitions, or folders of them")
     .examples([

@@ -119,6 +119,11 @@ export function whatIsWrong(key: string, text: string): Wrong | null {
         ? null
         : { message: `"${text}" is not a port`, fix: "write a number" };
     case "processes":
+      if (SHARED_PROGRAM.test(text))
+        return {
+          message: `"${text}" also matches other programs, and any of them would keep the node from counting as stopped`,
+          fix: "write the product's own folder, such as /opt/db, or a part of its command line, such as its main class",
+        };
       return text === "" ? { message: "it is empty", fix: "write /opt/db, or db-server.*:{port}" } : unfilled(text);
     case "clients":
       return splitNames(text).every((name) => /^[\w.+-]+$/.test(name))
@@ -230,3 +235,7 @@ function pathOf(program: string): string | null {
   });
   return found ?? null;
 }
+
+/** Interpreters and the system's own folders, which many products share. */
+const SHARED_PROGRAM =
+  /^(?:(?:\/usr)?(?:\/local)?\/s?bin\/)?(?:java|python[\d.]*|node|ruby|perl|dotnet|beam(?:\.smp)?|(?:ba)?sh)$|^(?:\/opt|(?:\/usr)?(?:\/local)?(?:\/s?bin|\/lib)?)\/?(?<=.)$/;

@@ -1,4 +1,4 @@
-/** Validates a cluster file or product definition. Its keys tell which of the two it is. */
+/** Validates a cluster file, a product definition or the configuration of a daemon. Its keys tell which it is. */
 
 import { readdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -8,7 +8,7 @@ import { readCluster, readSummary } from "../../../shared/cluster/load-cluster.t
 import { missingKeys } from "../../../shared/cluster/missing-keys.ts";
 import { warnOfTwinHosts } from "../../../shared/cluster/names.ts";
 import { toBePinned } from "../../../shared/definition/host-options.ts";
-import { readDefinition, writtenDefinition } from "../../../shared/definition/load-definition.ts";
+import { digestOf, readDefinition, writtenDefinition } from "../../../shared/definition/load-definition.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import { normalizeText } from "../../../shared/document/decode-text.ts";
 import { listEntries, parseYaml } from "../../../shared/document/parse-yaml.ts";
@@ -19,6 +19,7 @@ import { formatCount } from "../../../shared/text.ts";
 import { select } from "../../cluster/plan/phases/select.ts";
 import { type Needs, needsOf, needsProblems } from "../../cluster/related/needs.ts";
 import { warnOfRareWindows } from "../../cluster/windows/window-rule.ts";
+import type { Daemon } from "./check-config.ts";
 import { DOCUMENT_NAME, type GivenFiles } from "./given-files.ts";
 import { knownProducts } from "./known-products.ts";
 
@@ -26,7 +27,7 @@ const CLUSTERS = "/etc/muster/clusters";
 
 interface Checked {
   readonly file: string;
-  readonly kind: "cluster" | "product";
+  readonly kind: "cluster" | "product" | Daemon;
   readonly name: string;
   /** The first 12 hex digits of the file's SHA-256. */
   readonly digest: string;
@@ -44,13 +45,25 @@ export async function checkFiles(given: GivenFiles): Promise<Checked[]> {
   const checked: Checked[] = [];
   for (const { file, text } of given.files) {
     try {
-      checked.push(isDefinition(text) ? await checkDefinition(file, text) : checkFile(file, text, needs));
+      if (isDefinition(text)) checked.push(await checkDefinition(file, text));
+      else checked.push((await checkConfig(file, text)) ?? checkFile(file, text, needs));
     } catch (error) {
       given.record(error);
     }
   }
   given.mustBeValid();
   return checked;
+}
+
+/** Null unless the file is the configuration of a daemon. */
+async function checkConfig(file: string, text: string): Promise<Checked | null> {
+  const keys = listKeys(text);
+  if (["cluster", "product", "nodes"].some((key) => keys.includes(key))) return null;
+  const { findDaemon, checkConfigFile } = await import("./check-config.ts");
+  const kind = findDaemon(file, keys);
+  return (
+    kind && { file, kind, name: "", digest: digestOf(text), says: checkConfigFile(kind, file, text), warnings: [] }
+  );
 }
 
 async function checkDefinition(file: string, text: string): Promise<Checked> {
@@ -112,9 +125,13 @@ function readDeclared(file: string, text?: string): Declared[] {
   return summary ? [{ file, name: summary.cluster, needs: summary.needs }] : [];
 }
 
-/** Detects keys that only a definition has. Broken YAML is parsed as far as possible. */
+/** The top-level keys. Broken YAML is parsed as far as possible. */
+const listKeys = (text: string): string[] =>
+  [...listEntries(parseYaml(normalizeText(text), LIMITS.document).root)].map(([name]) => name);
+
+/** Detects keys that only a definition has. */
 export function isDefinition(text: string): boolean {
-  const keys = new Set(listEntries(parseYaml(normalizeText(text), LIMITS.document).root).map(([name]) => name));
+  const keys = new Set(listKeys(text));
   return !keys.has("cluster") && ["procedures", "probes", "actions", "conditions"].some((key) => keys.has(key));
 }
 

@@ -14,7 +14,13 @@ export function badOptions(document: ReadDocument<DefinitionFile>): Problem[] {
     const wrong = whyNoPattern(pattern);
     if (wrong === null) return [];
     return [
-      { file, line: lineOf([...path, "pattern"]), message: `invalid pattern: ${wrong}`, fix: "correct it", path },
+      {
+        file,
+        line: lineOf([...path, "pattern"]),
+        message: `invalid pattern: ${wrong}`,
+        fix: "write a valid regular expression",
+        path,
+      },
     ];
   });
   const unreadable = new Set(patterns.map(({ path }) => path.join("/")));

@@ -128,7 +128,7 @@ test.each(["90", "1:30", "1M", "1.500 s", "1,5 h", "1 h 30", "-5 min"])("the dur
 });
 
 test.each([
-  [`---\n${BI}`, /:7: .*one cluster a file/],
+  [`---\n${BI}`, /:7: .*one cluster per file/],
   ["// mine\nneeds: a", /begin a comment with #/],
   ["approval:", /:6: approval is empty/],
   ["approval: stpo", /write one of: .*stop/],

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { runProbe } from "../../../../agent/probes/run-probe.ts";
 import type { Terminal } from "../../../../controller/cli/context/terminal.ts";
-import { type Answers, answersOf, wordsOf } from "../../../../controller/cli/new-product/answers.ts";
+import { type Answers, answersOf, whatIsWrong, wordsOf } from "../../../../controller/cli/new-product/answers.ts";
 import { complete } from "../../../../controller/cli/new-product/new-product.ts";
 import type { Typed } from "../../../../controller/cli/new-product/questions.ts";
 import { writeProduct } from "../../../../controller/cli/new-product/write-product.ts";
@@ -300,4 +300,10 @@ test.each(["a folder", "a pattern"])("with %s, a client is not the server, and a
   expect(await planStart()).toMatchObject([{ isNow: "stopped" }]);
   const pid = await start("shopd");
   expect(await planStart()).toMatchObject([{ evidence: expect.stringContaining(`pid ${pid} shopd`) }]);
+});
+
+test("processes that other programs share are refused", () => {
+  const isRefused = (text: string) => whatIsWrong("processes", text)?.message.includes("other programs") ?? false;
+  const shared = ["java", "/usr/bin/java", "python3.11", "/usr/bin", "/opt/", "/"];
+  expect([...shared, "/opt/db", "/usr/lib/db", "java.*org.db.Main", ""].filter(isRefused)).toEqual(shared);
 });

@@ -1,5 +1,5 @@
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import type { Problem } from "../../../../shared/errors.ts";
@@ -36,7 +36,7 @@ test("all errors of a definition are reported at once, each with its line and th
   expect(new Set(errors.map((error) => error.file))).toEqual(new Set([MISTAKEN]));
   expect(errors.map(({ message, fix }) => `${message} - ${fix}`)).toEqual([
     'the default of option patience is "ten minutes" - write a duration such as 90s, 10m or 1h30m',
-    expect.stringMatching(/^invalid pattern: .*\[a-z.* - correct it$/),
+    expect.stringMatching(/^invalid pattern: .*\[a-z.* - write a valid regular expression$/),
     "nothing fills {unti} - one of: unit, patience, words, limit, node, member, id, port, address; for the text itself, write {literal_unti}",
     "the action drain has `underway` and no `goal`: nothing shows when it is done - name the condition it makes true as `goal`",
     'there is no parameter "querry" - one of: query',
@@ -76,4 +76,49 @@ test("a cluster file that names another user is valid, with a warning: each host
   expect(exit).toBe(0);
   expect(stdout).toContain('Warning: option user is decided by each host: agents refuse "bi" unless');
   expect(stdout).not.toContain("option root");
+});
+
+async function checkText(text: string, name = "file.yaml") {
+  const folder = createTemporaryFolder();
+  cpSync(dirname(ETCD), folder, { recursive: true });
+  const own = join(folder, name);
+  writeFileSync(own, text);
+  const { exit, stdout } = await muster(["check", own, "-o", "json"]);
+  return { exit, ...(json(stdout) as { errors: Problem[]; kind: string }) };
+}
+
+test("mistakes in a definition's keys, values and references are reported in one round", async () => {
+  const text = readFileSync(ETCD, "utf8")
+    .replace(/^title:/m, "titel:")
+    .replace(/^ {4}expected: .*$/m, "    expected: [soon]")
+    .replace(/\bdo: stop\b/, "do: halt");
+  const lineOf = (word: string) => text.split("\n").findIndex((line) => line.includes(word)) + 1;
+  const { errors } = await checkText(text);
+  // The first line of the document lacks its title.
+  const mistakes = ["format: 2", "titel:", "[soon]", "do: halt"];
+  expect([...new Set(errors.map(({ line }) => line))]).toEqual(mistakes.map(lineOf));
+});
+
+test("a key of another kind of probe is not offered as its own correction", async () => {
+  const text = readFileSync(ETCD, "utf8").replace(/^probes:\n/m, "probes:\n  open: { tcp: ['2379'], format: json }\n");
+  const { errors } = await checkText(text);
+  expect(errors.map(({ message, fix }) => `${message}: ${fix}`)).toEqual([
+    'unknown key "format" in probes.open: it cannot be combined with the other keys of this entry: remove it',
+  ]);
+});
+
+test.for(["agent", "controller"])("the configuration of the %s is recognized and checked", async (daemon) => {
+  const own = daemon === "agent" ? "observeOnly: true\n" : "clusters: /etc/muster/clusters\n";
+  expect(await checkText(own)).toMatchObject({ exit: 0, kind: daemon });
+  const { errors } = await checkText(`${own}logLevl: debug\n`);
+  expect(errors).toMatchObject([{ line: 2, fix: expect.stringContaining("did you mean logLevel?") }]);
+});
+
+test.for([
+  ["tasks: {}", "agent.yaml"],
+  ["ups: {}", "controller.yaml"],
+  ["approval: [patch]", "Any of them covers patches"],
+])("%s in a cluster file is pointed to its place", async ([line, fix = ""]) => {
+  const { errors } = await checkText(`cluster: kv\nproduct: etcd\nnodes: { a: { roles: [member] } }\n${line}\n`);
+  expect(errors).toMatchObject([{ line: 4, fix: expect.stringContaining(fix) }]);
 });
