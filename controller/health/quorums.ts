@@ -100,9 +100,8 @@ export function describeMargin(
     return { name: nameQuorum(known), ...describeSpare(known) };
   });
   const tight = groups.filter(({ tone }) => tone !== "good");
-  const byText = Map.groupBy(tight.length > 0 ? tight : groups, ({ text }) => text.toLowerCase());
-  const margins = [...byText].map(([text, same]) => `${same.map(({ name }) => name).join(", ")}: ${text}`);
-  return [count, ...margins].join(". ");
+  const margins = (tight.length > 0 ? tight : groups).map(({ name, text }) => `${name}: ${text.toLowerCase()}`);
+  return [count, ...new Set(margins)].join(". ");
 }
 
 function countNodes(

@@ -32,6 +32,7 @@ import { numberNext, numberOf } from "../journal/chain.ts";
 import type { Journal } from "../journal/journal-api.ts";
 import type { ClusterRegistry, KnownCluster } from "../store/cluster-registry.ts";
 import type { EventStore } from "../store/event-store.ts";
+import { isJobId } from "../store/jobs/job-events.ts";
 import { findRunSummary, type StoredState } from "../store/projection.ts";
 import type { ExecutorRegistry } from "./execution/executor-registry.ts";
 import { ListEntries } from "./list-entries.ts";
@@ -150,6 +151,11 @@ export class RunRegistry {
     const known = open ?? (executors.lastEnded?.id === id ? executors.lastEnded : null);
     const run = known ?? (this.clusterOf(id) === null ? null : await this.#readRun(id));
     if (run) return this.#record(run);
+    if (isJobId(name))
+      throw new MusterError(
+        "not-found",
+        `${name} is the id of a job, not of a run. Use muster why ${name}, /v1/orders/${name} or the RPC GetOrder, which list its runs`,
+      );
     const hint = clusters.known.has(name)
       ? `${name} has no runs yet`
       : `there is no run or cluster "${name}"${suggestCluster(name, clusters.all())}`;

@@ -16,5 +16,5 @@ export function describeSpare({ healthy, unknown, needed, whyUnknown }: Counts):
 
 export function nameQuorum({ title, roles, option }: Pick<Quorum, "title" | "roles" | "option">): string {
   const group = roles.join(" and ") || "Cluster";
-  return title || (option === "" ? `${group} quorum` : `${group} nodes, by ${option}`);
+  return title || (option === "" ? `${group} quorum` : `${group} nodes`);
 }

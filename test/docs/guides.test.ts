@@ -40,8 +40,6 @@ test.for(globSync("docs/guides/*.md").sort())("%s", { timeout: 900_000 }, async 
   expect(exitCode, String(all)).toBe(0);
   site.kill("SIGINT");
   // The one guide that accepts a risk gets the harm that its plan names.
-  const harm = read(page).includes("Risk of failover")
-    ? /run twice +0\n[\s\S]*HARM +failover/
-    : /run twice +0\nharm +none/;
+  const harm = read(page).includes("!  Risk: ") ? /run twice +0\n[\s\S]*HARM +failover/ : /run twice +0\nharm +none/;
   expect((await site).stderr).toMatch(harm);
 });

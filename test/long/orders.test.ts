@@ -75,7 +75,7 @@ test("a cluster is touched only when the one that reads from it has stopped, and
   ]);
   const waiting = await scene.call<RunView>("getRun", { run: "wh" });
   expect(waiting.state).toBe("waiting");
-  expect(waiting.sentence).toContain("before anything of wh is touched (order.1)");
+  expect(waiting.sentence).toMatch(/^wh waits for .*\(order\.1\)/);
   const dies: [string, () => Promise<boolean>][] = [
     ["bi's stop is journalled as done", async () => (await scene.run()).state === "done"],
     ["wh starts", async () => began(await stage.judge("wh"), "atscale_start").length > 0],

@@ -91,9 +91,9 @@ test("a product installed elsewhere, on other ports, restarts; somebody else's p
   const { plan } = await scene.begin("restart");
   expect(plan?.refused).toEqual([]);
   expect(plan?.notes).toContainEqual(
-    expect.stringMatching(/^e1 pid \d+ "\/.+" \(.+, .+\): not AtScale's, not waited for$/),
+    expect.stringMatching(/^e1 pid \d+ "\/.+" \(.+, .+\): not AtScale's, so it is ignored$/),
   );
-  expect(plan?.notes).toContain("q1 egress was EXITED already: will not be required at the next start");
+  expect(plan?.notes).toContain("q1 egress was EXITED before the stop, so the next start does not wait for it");
   const run = await scene.settled();
   expect(run.state, run.sentence).toBe("done");
   expect(await scene.begun()).toEqual([...stops("q1", "e1", "c1"), ...starts("c1", "e1", "q1")]);

@@ -42,7 +42,7 @@ test("AtScale: a replica that is left out and starts during the stop holds it", 
 test("AtScale: a stop with a deadline goes on around a running replica, and records the risk", async () => {
   const site = await openHistorySite({ product: "atscale" });
   // The order fails, because e2 is not seen stopped.
-  const screen = await site.exits(1, "stop db --without e2 --within 30m --yes");
+  const screen = await site.exits(1, "stop db --without e2 --within 30m --yes -o wide");
   expect(screen.replace(/\s+/g, " ")).toContain("Risk of failover: in a stop without e2");
   expect(site.listRunning()).toEqual(["e2"]);
 });
@@ -56,10 +56,10 @@ test("Patroni: a stop around a running replica needs an override, although its d
 });
 
 test.each([
-  ["atscale", "restart db --without q1", "the engines stop under q1, and the queries that it still accepts fail"],
+  ["atscale", "restart db --without q1", "the queries that q1 still accepts fail when the engines stop"],
   ["ocient", "stop db --without f1", "the remaining nodes stop before f1"],
-  ["ocient", "stop db --without s1", "the Foundation nodes stop under the queries of s1"],
-  ["ocient", "stop db --without l1", "the Foundation nodes stop under whatever l1 still loads"],
+  ["ocient", "stop db --without s1", "the queries of s1 fail or hang"],
+  ["ocient", "stop db --without l1", "any load that l1 still runs fails"],
 ] as const)("%s: the plan of `%s` names the cost, and passes", async (product, line, cost) => {
   const site = await openHistorySite({ product });
   const { warnings, refused } = await readPlan(site, line);
@@ -104,7 +104,7 @@ test("SingleStore: a roll leaves the master running while the agent of a leaf is
 test("Ocient: a start without the only Loader says that pipelines are resumed without it", async () => {
   const site = await openHistorySite({ product: "ocient" });
   await site.carryOut("stop db");
-  expect(await site.exits(0, "plan start db --without l1")).toContain("Risk of pipeline-before-loaders");
+  expect(await site.exits(0, "plan start db --without l1 -o wide")).toContain("Risk of pipeline-before-loaders");
 });
 
 test("SingleStore: the master's host returns although the child aggregator is down", async () => {
@@ -119,7 +119,7 @@ test("SingleStore: a stop remembers the redundancy, so a start can leave out a d
   await site.carryOut("stop db");
   site.stage.hosts.get("l1")?.switchOff();
   await site.pass(120_000);
-  expect(await site.exits(0, "start db --without l1 --yes")).toContain("Risk of failover");
+  expect(await site.exits(0, "start db --without l1 --yes -o wide")).toContain("Risk of failover");
   expect(site.listRunning()).toEqual(["m1", "c1", "l2"]);
 });
 

@@ -34,7 +34,7 @@ test("a roll shows real arguments although its observations have expired, and ex
   expect(screen).not.toMatch(/THE-|\w\.\. /);
   expect(screen).toMatch(/DETACH LEAF '[^']+':3306 as memsql on ma \(host h1\) for l2/);
   expect(screen).toMatch(/l2 +leaf up +same as \d+-\d+, with DETACH LEAF/);
-  expect(screen.match(/the master promotes the replicas first/g)).toHaveLength(1);
+  expect(screen.match(/a detach promotes the replicas first/g)).toHaveLength(1);
   expect(await exits(0, "plan roll wh -o runbook")).not.toMatch(/THE-(LEAF|MASTER|MEMSQL)/);
 });
 

@@ -8,6 +8,7 @@ import type { DefinitionPlacesInput } from "../../../shared/wire/generated/muste
 import type { HostInfoInput } from "../../../shared/wire/generated/muster/controller/v1/HostInfo.ts";
 import type { ProductInfoInput } from "../../../shared/wire/generated/muster/controller/v1/ProductInfo.ts";
 import { hasDefinition } from "../../cluster/observations/definitions-of-host.ts";
+import { canDrain } from "../../cluster/plan/drain/roll-halves.ts";
 import { allNeedsOf, type Needs, needsOf, unknownNeeds } from "../../cluster/related/needs.ts";
 import { warnOfRareWindows } from "../../cluster/windows/window-rule.ts";
 import type { KnownCluster } from "../../store/cluster-registry.ts";
@@ -195,6 +196,7 @@ export const productsView = (orchestrator: Source): ProductInfoInput[] =>
     title: definition.title,
     digest: definition.digest,
     verbs: verbsOf(definition),
+    canDrain: canDrain(definition),
     roles: Object.keys(definition.roles),
     probes: Object.keys(definition.probes),
     definitions: placesOf(orchestrator, definition),

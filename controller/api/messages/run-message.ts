@@ -33,7 +33,7 @@ import { listUnreached } from "../../cluster/run/model/run-summary.ts";
 import { shortList } from "../../cluster/run/model/truncate-evidence.ts";
 import { quoteErrors } from "../../cluster/run/nodes/logged-errors.ts";
 import { describeBlockedIo, describeDelay } from "../../cluster/run/nodes/stalled-wait.ts";
-import { choicesOf } from "../../cluster/run/pause-options.ts";
+import { choicesOf, describeOngoingRisk } from "../../cluster/run/pause-options.ts";
 import type { RunRecord } from "../../runtime/run-requests.ts";
 import type { Job } from "../../store/jobs/job.ts";
 import { evaluateRunResult } from "../../store/jobs/results.ts";
@@ -88,6 +88,7 @@ export function runView(
       .map((phase, index) => ({ ...phase, index })),
     sentence: status.is === "ended" ? status.verdict : sanitize(`${sentence}${remarks}`),
     overdue: overdue !== "",
+    hasCountdown: going.some(({ leftMs }) => leftMs !== null),
     ...(status.is === "paused" ? { pause: pauseView(seeing, status, going, record) } : {}),
     verdict: status.is === "ended" ? status.verdict : "",
     verdictRows: [...(run.verdictRows ?? [])],
@@ -110,6 +111,7 @@ export function runView(
     hindrances: [],
 
     turnBack: reversal ? formatChange(reversal) : "",
+    abortedBy: sanitize(run.abortedBy ?? ""),
     approvedBy: run.approval?.is === "given" ? run.approval.who : "",
   };
 }
@@ -199,6 +201,7 @@ function pauseView(
     reason: sanitize(status.reason),
     sinceMs: status.atMs,
     choices: choicesOf(run, definition, { observations, now, versionChanges }),
+    ongoingRisk: describeOngoingRisk(run, definition),
     node: status.node ?? "",
     ...outputOf(run, status.node),
     error: findQuotedError(run),

@@ -12,7 +12,7 @@ discover: { member: ${"unit" in service ? 'unit.loaded == "loaded"' : '"@running
 # It is for all nodes, unless it has \`on\`.
 procedures:
   stop:
-    warns: ["From phase 1 until the next start all reads and writes fail."]
+    warns: ["All reads and writes fail until the next start."]
     phases:
 ${STOP[type]}
   start:
@@ -94,7 +94,7 @@ const START: Readonly<Record<ClusterType, string>> = {
         do: start
         mode: parallel
         within: 10m
-        why: "they follow the leader that is up"
+        why: "replicas need a running leader to follow"
       - phase: In step
         do: check-copies # changes nothing
         until: in-step
@@ -120,4 +120,4 @@ ${BEFORE_STOP}
       - phase: Stop the leader
         on: { is: leader }
 ${BEFORE_STOP}${hasKeeper ? "\n        until: replaced # else it comes back as a second leader" : ""}
-        why: "last, so that the leadership moves only once"`;
+        why: "the leader goes last, so that the leadership moves only once"`;

@@ -70,6 +70,9 @@ const LAYOUTS: Readonly<Record<HostsLayout, readonly Heading[]>> = {
   wide: Object.keys(CELLS) as Heading[],
 };
 
+/** The wide table keeps one line for each host on any screen, for `less -S` and `grep`. */
+const UNWRAPPED = 10_000;
+
 /** `collecting`: more agents may still answer the presence request. */
 export function renderHosts(
   message: readonly HostInfo[],
@@ -86,7 +89,11 @@ export function renderHosts(
   const rows = hosts.map((host) => ({ cells: headings.map((heading) => CELLS[heading](host)), tone: findTone(host) }));
   const warnings = hosts.flatMap(({ host, degraded }) => (degraded ? wrap(`! ${host}: ${degraded}`, style.width) : []));
   return [
-    ...(layout === "plain" ? renderList : columns)(headings, rows, style),
+    ...(layout === "plain" ? renderList : columns)(
+      headings,
+      rows,
+      layout === "wide" ? { ...style, width: UNWRAPPED } : style,
+    ),
     ...warnings.map((line) => paint(style, "warn", line)),
     ...explainUnknown(hosts, layout).flatMap((line) =>
       wrap(line, style.width).map((part) => paint(style, "dim", part)),

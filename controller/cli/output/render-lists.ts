@@ -6,7 +6,7 @@ import type { DrainedHost } from "../../../shared/wire/generated/muster/controll
 import type { ProductInfo } from "../../../shared/wire/generated/muster/controller/v1/ProductInfo.ts";
 import type { RunInfo } from "../../../shared/wire/generated/muster/controller/v1/RunInfo.ts";
 import { nameResult } from "../../../shared/wire/shown-states.ts";
-import { columns, renderList } from "./text/columns.ts";
+import { columns, type Row, renderList } from "./text/columns.ts";
 import { sanitizeMessage } from "./text/sanitize-message.ts";
 import { paint, type TextStyle, toneOf } from "./text/style.ts";
 import { dateAndTime } from "./text/times.ts";
@@ -15,21 +15,38 @@ import { joinParts, wrap, wrapUnder } from "./text/wrap.ts";
 export const NO_CLUSTERS =
   "No clusters yet. `muster discover PRODUCT > FILE` asks the agents for one, `muster apply -f FILE` adds it.";
 
-export function renderRuns(message: readonly RunInfo[], style: TextStyle): string {
+/** A run or a job. */
+export type ListedWork = Omit<RunInfo, "steps" | "stepsFinished" | "cluster">;
+
+/** Newest first. The runs of a job stand under it, in their order, and have a result only if they are not done. */
+export function renderRuns(message: readonly ListedWork[], style: TextStyle): string {
   if (message.length === 0) return "No runs yet.";
-  const rows = sanitizeMessage(message).map((run) => ({
-    cells: [
-      run.id,
-      run.verb,
-      run.state === "paused" ? "PAUSED" : nameResult(run),
-      dateAndTime(run.startedMs),
-      run.endedMs > 0 ? took(run.endedMs - run.startedMs) : "",
-      run.who,
-      joinParts([run.reason, run.ticket, omitState(run.state, run.sentence)]),
-    ],
-    tone: toneOf(nameResult(run)),
-  }));
-  return renderList(["RUN", "VERB", "STATE", "STARTED", "TOOK", "WHO", "REASON AND RESULT"], rows, style).join("\n");
+  const all = sanitizeMessage(message);
+  const ids = new Set(all.map(({ id }) => id));
+  const byJob = Map.groupBy(all, ({ order }) => (ids.has(order) ? order : ""));
+  const listRows = (work: ListedWork, isPart: boolean): Row[] => {
+    const state = nameResult(work);
+    const cells = [
+      `${isPart ? "- " : ""}${work.id}`,
+      work.verb,
+      work.state === "paused" ? "PAUSED" : state,
+      dateAndTime(work.startedMs),
+      work.endedMs > 0 ? took(work.endedMs - work.startedMs) : "",
+      ...(isPart ? ["", ""] : [work.who, joinParts([work.reason, work.ticket])]),
+    ];
+    const result = isPart && state === "done" && !style.isWide ? "" : omitState(work.state, work.sentence);
+    return [
+      { cells, tone: toneOf(state) },
+      ...(result ? [{ cells: [], line: `    ${result}`, tone: "dim" as const }] : []),
+    ];
+  };
+  const rows = (byJob.get("") ?? [])
+    .toSorted((a, b) => b.startedMs - a.startedMs)
+    .flatMap((work) => [
+      ...listRows(work, false),
+      ...(byJob.get(work.id) ?? []).toReversed().flatMap((run) => listRows(run, true)),
+    ]);
+  return columns(["RUN", "VERB", "STATE", "STARTED", "TOOK", "WHO", "REASON"], rows, style).join("\n");
 }
 
 export function renderClusters(message: readonly ClusterInfo[], style: TextStyle): string {

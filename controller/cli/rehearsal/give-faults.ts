@@ -31,14 +31,14 @@ export async function giveFaults(
     if (knowing.length === 0)
       throw new InputError((owner ? [owner] : worlds).flatMap((one) => faultProblems(one.simulator, one, [fault])));
     if (fault.endsWith(`:${SITE_FAULT}`) && !staged.playsChecks)
-      throw new UsageError("this rehearsal plays no site check", "start it without a verb, with --site-checks NAME");
+      throw new UsageError("this rehearsal has no site check", "start it without a verb, with --site-checks NAME");
     checkHostFault(fault, worlds);
     return [fault, knowing.map(({ worldDir }) => worldDir)] as const;
   });
   for (const [fault, worldDirs] of takers) await giveFault(dir, fault, worldDirs);
   const active = listActive(readFaults(dir));
   const sentences = [
-    `The simulator now plays ${active.join(", ")}.`,
+    `Active faults: ${active.join(", ")}.`,
     ...(given.some(holdsUpCommand) ? ["Muster waits for that host as long as it would in production."] : []),
     "To end that: muster rehearse --clear all",
   ];

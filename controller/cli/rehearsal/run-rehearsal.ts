@@ -124,7 +124,10 @@ function announcement({ speed, flags }: RehearseOptions, site: Site): string {
         ]),
     ...(site.every(({ cluster }) => hasOwnSimulator(cluster.product)) ? [] : [KNOWS_ORDER]),
     ...(hasTasks(flags)
-      ? ["Tasks are played: they change nothing, except that --by-task restarts the simulated processes."]
+      ? [
+          "Tasks are simulated: they change nothing, except that --by-task restarts the simulated processes.",
+          "A rehearsal accepts any name for a task. `muster tasks` lists the names that your hosts have.",
+        ]
       : []),
     ...(flags.manual
       ? ["Do not type the commands below on a real host. The rehearsal types them on the simulated ones."]

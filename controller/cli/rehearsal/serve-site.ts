@@ -48,7 +48,7 @@ export async function serveSite(
       ]),
       "",
       ...wrap(
-        `Every host plays ${tasks.join(", ")}. muster rehearse --fault list shows the faults. Ctrl-C ends the site and removes it.`,
+        `Every host has the simulated tasks ${tasks.join(", ")}. muster rehearse --fault list shows the faults. Ctrl-C ends the site and removes it.`,
         width,
       ),
     ].join("\n"),

@@ -12,12 +12,12 @@ export const rollCallCondition: ConditionDefinition = {
   all: [
     {
       that: "roll_call.digest == node.digest",
-      says: '"definition " + node.digest',
+      says: '"its agent has the same product definition as the controller"',
       else: '"its agent has another definition of the product (" + roll_call.digest + ") than the controller (" + node.digest + ")"',
     },
     {
       that: "node.actions.all(a, a in roll_call.actions && roll_call.actions[a].ok)",
-      says: '"may run " + node.actions.join(", ")',
+      says: 'size(node.actions) > 0 ? "it can run " + node.actions.join(", ") : ""',
       else: 'node.actions.filter(a, !(a in roll_call.actions && roll_call.actions[a].ok)).map(a, a in roll_call.actions ? a + ": " + roll_call.actions[a].reason : a + ": unknown to the agent").join("; ")',
     },
   ],

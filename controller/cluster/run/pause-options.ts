@@ -75,8 +75,8 @@ export function choicesOf(run: Run, definition: Definition, sight: Sight = NOTHI
   const { candidates, isAssured } = evaluateChoices(run, input, choices, again.length > 0);
   return rankChoices(choices, candidates, (does) => (does ? { ...end, does } : end), isAssured).map((choice) => {
     if (ongoing.length === 0 || !choice.asks || choice.asks === "host-dead") return choice;
-    const own = { says: choice.follows, codes: choice.risks ?? [] };
-    return { ...choice, ...joinCosts(run, choice.asks === "abort" ? [...ongoing, own] : [own, ...ongoing]) };
+    // The pause says this cost once, for all choices.
+    return { ...choice, risks: [...new Set([...(choice.risks ?? []), ...joinCosts(run, ongoing).risks])] };
   });
 }
 
@@ -340,3 +340,7 @@ function acceptRoles(run: Run): Choice {
       : `${now} is then taken for ${seen?.binding ?? "it"}`,
   };
 }
+
+/** Says what the work that continues on the hosts can cost, whichever choice is made. Empty if it costs nothing. */
+export const describeOngoingRisk = (run: Run, definition: Definition): string =>
+  joinCosts(run, listOngoingCosts(run, definition, begunOn(run))).follows;

@@ -2,6 +2,7 @@
 
 import { MusterError } from "../../../shared/errors.ts";
 import { hasTasks } from "../../../shared/tasks.ts";
+import { formatCount } from "../../../shared/text.ts";
 import type { PlanOptions } from "../../cluster/plan/plan-types.ts";
 import { listed } from "../../cluster/run/model/truncate-evidence.ts";
 import { hasWork, isRun, type Job, type JobStep, listRuns, type RunStep } from "../../store/jobs/job.ts";
@@ -34,7 +35,7 @@ export const PATCH_POLICY: Policy = {
     findRepeatedStop(job, step) ?? WINDOW_POLICY.findWaitReason?.(job, step, situation) ?? null,
   skip: skipHost,
   answerPause: answerReleasePause,
-  describeProgress: (job) => [summarizePatch(job)],
+  describeProgress: (job) => [summarizeProgress(job)],
   describeAbort: (job) => `; ${summarizePatch(job)}${describeHolds(job)}${describeOpen(job)}`,
   conclude: (job) => [listInState(job, "broken").length > 0 ? "failed" : "done", summarizePatch(job)],
 };
@@ -100,6 +101,18 @@ function findRepeatedStop(job: Job, index: number): string | null {
   return listDue(job).includes(step) ? null : "its nodes are stopped again first";
 }
 
+/** Returns a summary such as "2 of 3 hosts finished". A host is finished only when its nodes are back. */
+function summarizeProgress({ steps, options: { hosts = [] } }: Job): string {
+  const pending = steps.filter(({ state }) => !["done", "unneeded", "skipped"].includes(state));
+  const waitingBatches = new Set(
+    pending.filter(({ verb }) => verb === "start" || verb === "return").map(({ batch }) => batch),
+  );
+  const unfinished = new Set(
+    [...pending, ...steps.filter(({ batch, asks }) => !asks && waitingBatches.has(batch))].map(({ host }) => host),
+  );
+  return `${hosts.filter((host) => !unfinished.has(host)).length} of ${formatCount(hosts.length, "host")} finished`;
+}
+
 /** Returns a summary such as "2 of 3 hosts patched, 1 rebooted; skipped: db-3", without a full stop. */
 function summarizePatch(job: Job): string {
   const { steps, options } = job;
@@ -110,7 +123,7 @@ function summarizePatch(job: Job): string {
   const lists = Object.entries({
     "left alone, no updates": listInState(job, "unneeded").filter(({ verb }) => verb === "patch"),
     skipped: listInState(job, "skipped"),
-    "not returned by this job": unavailable.filter(({ verb }) => verb === "return"),
+    "left drained": unavailable.filter(({ verb }) => verb === "return"),
     "not started": unavailable.filter(({ verb }) => verb === "start"),
   }).flatMap(([title, some]) => (some.length > 0 ? `${title}: ${listed([...new Set(some.map(namePlace))])}` : []));
   const upgraded = new Set(

@@ -45,7 +45,7 @@ export function listDue({ steps }: Job): JobStep[] {
   });
 }
 
-/** Says what a step waits for, without a full stop: "Waiting for bi-prod.31 to be done before anything of wh-prod is touched". */
+/** Says what a step waits for, without a full stop: "wh-prod waits for bi-prod.31". */
 export function describeWait(job: Job, step: JobStep): string {
   if (step.waiting) return step.waiting.reason;
   const before = pickSteps(job, step.after);
@@ -53,8 +53,7 @@ export function describeWait(job: Job, step: JobStep): string {
   const first = before
     .filter((one) => !isResolved(one))
     .map((one) => (one.kind === "run" && one.state === "ahead" ? `the ${one.verb} of ${one.cluster}` : nameWork(one)));
-  const many = listed(first) || "its turn";
-  return `Waiting for ${many}${first.length > 0 ? " to be done" : ""} before anything of ${nameSubject(step)} is touched`;
+  return `${nameSubject(step)} waits for ${listed(first) || "its turn"}`;
 }
 
 /** Lists the steps to name as awaited. A step that has not begun is not named while an earlier one of its batch runs, or has failed. */

@@ -851,6 +851,8 @@ export interface Pause {
     commands: NextCommand[];
     /** What the database can still bear, such as "admins 2/3, 0 spare". */
     margin: string;
+    /** What the work that continues on the hosts can cost, whichever choice is made. Its codes are among the `risks` of each choice. */
+    ongoingRisk: string;
 }
 export interface Pending {
     /** yes, no or unknown */
@@ -1080,6 +1082,8 @@ export interface ProductInfo {
     probes: string[];
     /** The controller's first, then others that hosts have or clusters use. */
     definitions: DefinitionPlaces[];
+    /** Whether a host can be drained while its cluster runs. */
+    canDrain: boolean;
 }
 export interface Quorum {
     /** The titles of the roles that count; empty for all nodes. */
@@ -1222,6 +1226,10 @@ export interface Run {
     verdictRows: VerdictRow[];
     /** A paused order that has this cluster. */
     pausedOrder: string;
+    /** Who asked for its abort; empty if nobody did. */
+    abortedBy: string;
+    /** A host will end some of its work by force when a time runs out, as `sentence` says. */
+    hasCountdown: boolean;
     /**
      * Only in a stream with `patches`: a JSON Patch (RFC 6902) of the message before, as JSON with every field in lowerCamelCase and
      * 64-bit integers as numbers. No other field is then set.

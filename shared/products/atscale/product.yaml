@@ -71,7 +71,7 @@ options:
     type: flag
     default: false
     perRun: true
-    why: "stop nodes that run on while no Postgres takes writes, so that the newest copy can start first"
+    why: "stop nodes that still run while no Postgres takes writes, so that the newest copy can start first"
   balancer:
     { type: flag, default: false, why: "take query engines out of the site's load balancer from stop until /ping" }
   balancerProgram:
@@ -344,7 +344,7 @@ conditions:
       # Patroni in maintenance mode leaves, and its Postgres runs on.
       - that: "@onlyPostgresLeft && @hasBackgroundWriter"
         on: [database, engine]
-        says: '"Patroni has left and Postgres runs on without it, as it does in maintenance mode"'
+        says: '"Patroni has exited and Postgres still runs, as it does in maintenance mode"'
         # A fast shutdown: it rolls back what is not committed and writes down the rest. Resuming Patroni first would let another copy lead beside it.
         passesWhen: "this Postgres is shut down, which loses no row: as {user} on that host, kill -INT $(head -1 {postgresData}/postmaster.pid)"
         source: "patroni docs, pause; PostgreSQL docs, Shutting Down the Server"
@@ -669,7 +669,7 @@ rules:
     on: { is: leader }
     passes: "!postgres.paused"
     says: '"cannot be stopped: Patroni is in maintenance mode, and would leave Postgres running alone, taking writes"'
-    passesWhen: "postgres_nodes shows no line Maintenance mode: on; to end it, as {user} on an engine whose services run: {root}/{patronictl} -c {root}/{patroniConfig} resume"
+    passesWhen: "maintenance mode is off. To end it, run as {user} on an engine whose services run: {root}/{patronictl} -c {root}/{patroniConfig} resume"
     checkedWhen: postgres_nodes answers on the Leader's host, and shows no maintenance mode
     byHand: "no line Maintenance mode: on"
     recheck: true
@@ -839,14 +839,14 @@ notes:
   others:
     verbs: [stop, restart]
     says: >-
-      processes.others.map(p, has(p.more) ? "runs " + string(p.more) + " more: not AtScale's, not waited for" :
+      processes.others.map(p, has(p.more) ? "runs " + string(p.more) + " more: not AtScale's, so it is ignored" :
       "pid " + string(p.pid) + " \"" + p.shown + "\" (" + p.user + ", " + p.tty +
-      "): not AtScale's, not waited for")
+      "): not AtScale's, so it is ignored")
   exited:
     verbs: [stop, restart]
     says: >-
       services.services.filter(s, s.state in ["EXITED", "STOPPED", "FATAL"]).map(s, s.name + " was " + s.state +
-      " already: will not be required at the next start")
+      " before the stop, so the next start does not wait for it")
 
 # The roles of a host without a cluster file (muster discover). A stopped node shows none, which means unknown.
 layout:
@@ -921,7 +921,7 @@ risks:
     skipping: { roles: [query-engine] }
     during: [stop]
     before: { roles: [engine, database] }
-    says: the engines stop under {node}, and the queries that it still accepts fail
+    says: the queries that {node} still accepts fail when the engines stop
   parallel-stop:
     skipping: { roles: [query-engine, engine, database] }
     during: [stop]
@@ -949,7 +949,7 @@ boot: { units: [], risk: "an older copy may start first, and the others would re
 
 procedures:
   stop:
-    warns: ["From phase 1 until the next start every query fails and Design Center is lost."]
+    warns: ["Until the next start, every query fails and Design Center is unavailable."]
     phases:
       - phase: Query engines
         on: { roles: [query-engine] }
@@ -962,7 +962,7 @@ procedures:
         on: { roles: [virtualization-listener] }
         do: stop
         within: 10m
-        why: "it starts last, so it stops first"
+        why: "this role starts last, so it stops first"
         source: "AtScale docs, Provisioning Nodes [inferred]"
       - phase: Virtualization workers
         on: { roles: [virtualization-worker, spare] }
@@ -986,7 +986,7 @@ procedures:
         on: { roles: [database], isNot: leader }
         do: stop
         within: 10m
-        why: "as the engine replicas, where Postgres has hosts of its own"
+        why: "on separate database hosts too, the replicas stop before the leader"
         source: "S4 [inferred]"
       - phase: Leader
         on: { roles: [engine, database], is: leader }
@@ -999,7 +999,7 @@ procedures:
         on: { roles: [coordinator], except: [engine, database] } # such a node is the Leader
         do: stop
         within: 10m
-        why: "membership is kept until everyone else has left"
+        why: "the coordinator tracks the members, so it stops after all of them"
         source: S6
   start:
     phases:
@@ -1007,7 +1007,7 @@ procedures:
         on: { roles: [coordinator], except: [engine, database] }
         do: start
         within: 10m
-        why: "membership first; Consul may have no majority yet, so cluster state is not checked"
+        why: "the other nodes register with the coordinator. Consul may have no majority yet, so the cluster's state is not checked"
         source: S7
       - phase: Leader
         on: { roles: [engine, database], is: leader }
@@ -1019,19 +1019,19 @@ procedures:
         on: { roles: [database], isNot: leader }
         do: start
         within: 15m
-        why: "as the engine replicas, where Postgres has hosts of its own"
+        why: "on separate database hosts too, the replicas stop before the leader"
         source: "restart order [inferred]"
       - phase: Engine replicas
         on: { roles: [engine], isNot: leader }
         do: start
         within: 15m
-        why: "they follow the leader that is up"
+        why: "replicas need a running leader to follow"
         source: "restart order"
       - phase: Virtualization supervisor
         on: { roles: [virtualization-supervisor] }
         do: start
         within: 10m
-        why: "the engines, whose Orchestrator assigns it, are up"
+        why: "the Orchestrator on the engines assigns this role, so they start first"
         source: "AtScale docs, Provisioning Nodes [inferred]"
       - phase: Virtualization workers
         on: { roles: [virtualization-worker, spare] }
@@ -1053,7 +1053,7 @@ procedures:
         mode: parallel
         apart: startApart
         within: 15m
-        why: "they need running engines; only their stop is one at a time"
+        why: "query engines need running engines, and can start together"
         source: "restart order"
   restart: { parts: [stop, start] }
   roll:

@@ -696,7 +696,7 @@ procedures:
         on: { isNot: first }
         do: stop
         within: 15m
-        why: "one by one, so that those left keep the quorum"
+        why: "members stop one at a time, so that the rest keep their quorum"
       - phase: Last
         on: { is: first }
         do: stop
@@ -711,12 +711,12 @@ procedures:
         do: bootstrap
         before: vouch
         within: 15m
-        why: "the others take their data from it"
+        why: "the other members copy their data from this one"
       - phase: Join
         on: { isNot: first }
         do: start
         within: 60m
-        why: "one by one: a joiner may need a full state transfer, which slows its donor"
+        why: "members join one at a time, because each may need a full state transfer, which slows its donor"
   restart: { parts: [stop, start] }
   roll:
     each: { on: all }

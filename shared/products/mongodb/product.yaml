@@ -755,7 +755,7 @@ boot:
 procedures:
   stop:
     adopts: true
-    warns: ["From phase 1 until the next start all reads and writes fail."]
+    warns: ["All reads and writes fail until the next start."]
     phases:
       - phase: Members
         do: stop
@@ -773,7 +773,7 @@ procedures:
         after: freeze
         mode: parallel
         within: 20m
-        why: "no election until all run: any of them may hold the last writes"
+        why: "the election must wait until all members run, because any of them may hold the last writes"
         source: "[inferred]"
       - phase: Contact
         on: { roles: [member] }
@@ -786,7 +786,7 @@ procedures:
         do: elect
         mode: parallel
         within: 5m
-        why: "the member with the highest priority stands at once"
+        why: "the member with the highest priority can be elected at once"
       - phase: Unfreeze
         on: { roles: [member] }
         do: unfreeze
@@ -817,7 +817,7 @@ procedures:
         do: step-down
         requires: [member-floor, others-up, successor]
         within: 5m
-        why: "it hands over only to a secondary that has every write; a stop gives up waiting for one"
+        why: "a step-down waits for a secondary that has every write, whereas a stop gives up waiting"
       - phase: Stop
         do: stop
         requires: [member-floor, others-up, successor]

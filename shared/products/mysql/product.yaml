@@ -783,13 +783,13 @@ procedures:
         on: { isNot: primary }
         do: leave
         within: 15m
-        why: "one by one, so that the group shrinks and keeps its majority"
+        why: "members leave one at a time, so that the group shrinks and keeps its majority"
       - phase: Primary
         on: { is: primary }
         do: leave
         within: 15m
         remembers: primary
-        why: "it takes writes until it leaves, and nobody is elected"
+        why: "the primary takes writes until it leaves. It leaves last, so that no other is elected"
       - phase: Servers
         do: stop
         mode: parallel
@@ -818,12 +818,12 @@ procedures:
         do: join
         meanwhile: [others-serve]
         within: 60m
-        why: "one by one: each fetches what it lacks from a donor"
+        why: "members join one at a time, and each fetches what it lacks from a donor"
       - phase: Bootstrap flag
         do: clear-flag
         mode: parallel
         within: 1m
-        why: "a bootstrap that was killed leaves it on, and the member's next join would start a second group"
+        why: "an interrupted bootstrap leaves the bootstrap flag on, and the member's next join would start a second group"
   restart: { parts: [stop, start] }
   roll:
     each: { on: all, last: primary }

@@ -1002,7 +1002,7 @@ notes:
   loads:
     verbs: [stop, restart]
     on: { roles: [loader] }
-    says: 'lat.active == "active" ? ["loads with LAT: its loads stop, and continue from their offsets at the next start"] : []'
+    says: 'lat.active == "active" ? ["runs LAT, whose loads stop and continue from their offsets at the next start"] : []'
   pipelines:
     verbs: [stop, restart]
     when: pipelines
@@ -1118,7 +1118,7 @@ risks:
     skipping: { roles: [loader] }
     during: [stop]
     before: { roles: [loader, foundation] }
-    says: the other Loaders and the Foundation nodes stop under whatever {node} still loads, and those loads fail
+    says: any load that {node} still runs fails when the other Loaders and the Foundation nodes stop
     codes: [foundation-before-loaders]
   pipeline-still-running:
     skipping: { roles: [sql] }
@@ -1129,7 +1129,7 @@ risks:
     skipping: { roles: [sql] }
     during: [stop]
     before: { roles: [foundation] }
-    says: the Foundation nodes stop under the queries of {node}, which then fail or hang
+    says: the queries of {node} fail or hang when the Foundation nodes stop
     codes: [query-cut, beyond-parity]
   out-of-order:
     skipping: { roles: [loader, foundation, sql] }
@@ -1153,7 +1153,7 @@ risks:
     skipping: { roles: [loader] }
     during: [start]
     before: { roles: [sql] }
-    says: any pipeline that Muster has stopped is resumed without {node}
+    says: the pipelines that Muster has stopped resume without {node}, so fewer Loaders carry their load
   lat-before-loaders:
     skipping: { roles: [loader] }
     during: [start]
@@ -1178,7 +1178,7 @@ risks:
     says: clients have no SQL node to connect to until one is back
   query-cut:
     accepting: [queries-ended]
-    says: "nodes quiesce under the running queries. A query that has not ended when systemd kills a node at its limit fails"
+    says: "nodes quiesce while queries still run. A query that has not ended when systemd kills a node at its limit fails"
 
 shortcuts:
   cut-quiesce:
@@ -1216,7 +1216,7 @@ procedures:
         mode: "parallel, stagger {stagger}"
         enough: [foundation-ready]
         within: 10m
-        why: "queries do not complete until they are online"
+        why: "queries do not complete until the Foundation nodes are online"
         source: U2
       - phase: Loader nodes
         on: { roles: [loader] }
@@ -1224,21 +1224,21 @@ procedures:
         before: clear-failed
         mode: "parallel, stagger {stagger}"
         within: 10m
-        why: "they load into Foundation nodes that are up"
+        why: "Loaders need running Foundation nodes to load into"
         source: U3
       - phase: LAT
         on: { roles: [loader] }
         do: start-lat
         mode: parallel
         within: 5m
-        why: "only after rolehostd has started on all Loader nodes; otherwise it fails and retries"
+        why: "LAT fails and retries unless rolehostd has started on all Loader nodes"
         source: U4
       - phase: Every node ready
         on: { roles: [administrator, sql, foundation] }
         do: check-ready
         until: ready
         within: 10m
-        why: "a majority was enough to continue; now the rest"
+        why: "the earlier phases needed only a majority, so the remaining nodes are checked now"
         source: "[inferred]"
       - phase: Queries answered
         on: { roles: [sql] }
@@ -1252,7 +1252,7 @@ procedures:
         owing: pipeline
         do: start-pipeline
         within: 5m
-        why: "those that were stopped continue from their last position"
+        why: "the stopped pipelines continue from their last position"
         source: "as U4 [inferred]"
       - phase: Pipelines running
         on: { roles: [sql] }
@@ -1266,7 +1266,7 @@ procedures:
   stop:
     adopts: true # what is still starting is stopped all the same
     warns:
-      - { says: "From the Foundation phase until the next start every query fails.", unless: graceful }
+      - { says: "Every query fails from the stop of the Foundation nodes until the next start.", unless: graceful }
       - says: "Nodes are stopped by SIGKILL, as the vendor documents: running queries and loads are killed."
         unless: graceful
       - says: "Each node is quiesced in turn; queries fail once more Foundation nodes are down than the parity width. The run pauses there (parity-kept) if a query or rebuild runs, or if Muster cannot tell."
@@ -1278,7 +1278,7 @@ procedures:
         firstWith: pipelines-running
         do: stop-pipeline
         within: 5m
-        why: "loading stops before the Loaders under it"
+        why: "loading must stop before the Loaders do"
         source: "as D1 [inferred]"
       - phase: Pipelines stopped
         on: { roles: [sql] }
@@ -1294,7 +1294,7 @@ procedures:
         do: stop-lat
         mode: parallel
         within: 5m
-        why: "LAT is stopped before the Loaders under it"
+        why: "LAT must stop before the Loaders that it uses"
         source: D1
       - phase: Queries end
         on: { roles: [sql] }
@@ -1339,7 +1339,7 @@ procedures:
       - <<: *kill
         phase: Administrator nodes
         on: { roles: [administrator] }
-        why: "last: dictionary lookups of loads and queries need them"
+        why: "loads and queries need these nodes for dictionary lookups, so they stop last"
         source: D5
 
       # With --graceful: the same order, but each node quiesces, one at a time.
@@ -1362,13 +1362,13 @@ procedures:
               hidden: >-
                 has(baseline.privileged) && baseline.privileged ? [] : ["other users' queries, if any run: they are not checked, because VIEW QUERIES is not confirmed"]
             is: "@rebuilds + @hidden"
-        why: "loading has stopped; one at a time, since two at once can freeze"
+        why: "loading has stopped. Nodes quiesce one at a time, because two at once can freeze"
         source: "D2, Q"
       - <<: *graceful
         phase: Foundation nodes
         on: { roles: [foundation] }
         requires: [one-at-a-time, parity-kept]
-        why: "one at a time; beyond the parity width, running queries can never finish"
+        why: "nodes stop one at a time. Once more are down than the parity width, running queries can never finish"
         source: "D3, Q"
       - <<: *graceful
         phase: SQL nodes
@@ -1382,7 +1382,7 @@ procedures:
         requires: [one-at-a-time]
         withinSeconds: "@quiesceSeconds"
         within: "{quiesceLimit}"
-        why: "last: dictionary lookups of loads and queries need them"
+        why: "loads and queries need these nodes for dictionary lookups, so they stop last"
         source: "D5, Q"
 
   restart: { parts: [stop, start] }
@@ -1399,7 +1399,7 @@ procedures:
         on: { roles: [loader] }
         do: rest-lat
         within: 5m
-        why: "LAT is stopped before the Loader under it quiesces"
+        why: "LAT must stop before its Loader quiesces"
         source: Q
       - &quiesce
         phase: Quiesce
@@ -1425,7 +1425,7 @@ procedures:
         owing: lat
         do: start-lat
         within: 5m
-        why: "its Loader is ready, and it ran before"
+        why: "LAT ran before the stop, and its Loader is ready again"
         source: U4
       - phase: As before
         do: check-segments
@@ -1441,6 +1441,6 @@ procedures:
         on: { roles: [loader] }
         do: stop-lat
         within: 5m
-        why: "LAT is stopped before the Loader under it quiesces"
+        why: "LAT must stop before its Loader quiesces"
         source: Q
       - *quiesce

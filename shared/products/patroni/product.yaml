@@ -1096,7 +1096,7 @@ procedures:
         do: stop
         within: 5m
         remembers: leader
-        why: "it takes writes until it stops, so its copy ends as the newest"
+        why: "the leader takes writes until it stops, so its copy is the newest"
   start:
     adopts: true
     phases:
@@ -1104,13 +1104,13 @@ procedures:
         on: { is: leader }
         do: start
         within: 10m
-        why: "the first one up leads and the others follow it; an older copy must not lead"
+        why: "the first member to start becomes the leader, so it must have the newest copy"
       - phase: Replicas
         on: { isNot: leader }
         do: start
         mode: parallel
         within: 15m
-        why: "they follow the leader that is up"
+        why: "replicas need a running leader to follow"
       - phase: Replication
         do: check-replication
         until: synchronous-chosen

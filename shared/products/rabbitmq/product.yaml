@@ -693,13 +693,13 @@ discovery:
 procedures:
   stop:
     warns:
-      - "From the last member's stop until the next start no message is taken or delivered."
+      - "From the last member's stop until the next start no message is accepted or delivered."
       - "Quorum queues and streams, and with pause_minority all queues, stop earlier: when they lose their majority."
     phases:
       - phase: Members
         do: stop
         within: 10m
-        why: "one by one, so that the last node has the newest data"
+        why: "nodes stop one at a time, so that the last one has the newest data"
   start:
     adopts: true
     phases:
@@ -707,7 +707,7 @@ procedures:
         do: start
         mode: parallel # one by one, the first would wait for ever if it was not stopped last, or needs a majority
         within: 15m
-        why: "with Mnesia they wait for the one that was stopped last, with Khepri for a majority"
+        why: "with Mnesia, nodes wait for the one that stopped last. With Khepri, they wait for a majority"
   restart: { parts: [stop, start] }
   roll:
     each: { on: all }

@@ -1240,7 +1240,7 @@ procedures:
         do: stop
         within: 15m
         remembers: leader
-        why: "it takes writes until it stops, so its copy ends as the newest"
+        why: "the leader takes writes until it stops, so its copy is the newest"
   start:
     adopts: true
     phases:
@@ -1249,14 +1249,14 @@ procedures:
         before: set-master
         do: start
         within: 30m
-        why: "the replicas replace their data with its data"
+        why: "the replicas replace their data with the master's, so it starts first"
       - phase: Others
         on: { isNot: leader }
         before: set-master
         do: start
         mode: parallel
         within: 60m
-        why: "they follow the master that is up"
+        why: "replicas need a running master to follow"
   restart: { parts: [stop, start] }
   roll:
     each: { on: all, last: leader }

@@ -20,7 +20,7 @@ options:
     type: path
     default: /usr/bin/memsqlctl
     perNode: true
-    why: "acts on this host's nodes without SSH; where only the toolbox is, /usr/bin/sdb-admin or /usr/bin/memsql-admin"
+    why: "acts on this host's nodes without SSH; if only the toolbox is installed, use /usr/bin/sdb-admin or /usr/bin/memsql-admin"
   queryTool:
     { type: path, default: /usr/bin/memsqlctl, perNode: true, why: "asks a node by its MemSQL ID, without a password" }
   toolConfig:
@@ -77,7 +77,7 @@ options:
     {
       type: number,
       default: 0,
-      why: "copies of each partition, if the master is down and no stop has recorded them; 0: not said",
+      why: "the number of copies of each partition, used if the master is down and no stop has recorded it; 0 means unknown",
     }
   attachDelay: { type: duration, default: 120s, why: "attach_rebalance_delay_seconds, where it cannot be read" }
   stalledAfter:
@@ -806,7 +806,7 @@ conditions:
         says: >-
           has(baseline.holds)
           ? "partitions moved on " + string(size(@movedLeaves)) + " of " + string(size(baseline.holds)) + " leaves, failovers on " + string(size(@failedOverLeaves))
-          : "where the partitions were before is not known"
+          : "the earlier placement of the partitions is unknown"
         source: "no metadata changes happen, and partitions remain in the same places, with no failover"
     blocked: [*lost]
 
@@ -1504,7 +1504,7 @@ notes:
     unless: holdAutostart
     says: >-
       unit.UnitFileState == "enabled"
-      ? ["is on a host whose " + option.autostartUnit + " starts its nodes at boot, in no order: --hold-autostart switches it off until the next start"] : []
+      ? ["is on a host whose " + option.autostartUnit + " would start it at boot, in no order. --hold-autostart disables that unit until the next start"] : []
   no-snapshot:
     verbs: [stop, restart]
     when: snapshot
@@ -1591,7 +1591,7 @@ risks:
     skipping: { roles: [child-aggregator] }
     during: [start]
     before: { roles: [master-aggregator] }
-    says: the master starts before {node}, whose clients must use another aggregator
+    says: the clients of {node} cannot connect until they use another aggregator
   stopped-under-master:
     skipping: { roles: [master-aggregator] }
     during: [stop]
@@ -1602,7 +1602,7 @@ risks:
     skipping: { roles: [child-aggregator] }
     during: [stop]
     before: { roles: [leaf] }
-    says: if {node} still runs, the leaves stop under its queries
+    says: if {node} still runs, its queries fail when the leaves stop
   partitions-missing:
     accepting: [data-missing, leaves-first]
     says: the master starts and fails the missing partitions over. A database that has no other copy of one goes offline
@@ -1655,7 +1655,7 @@ procedures:
         on: { roles: [master-aggregator] }
         when: snapshot
         do: snapshot
-        why: "truncates the logs into the snapshot: fewer lines to replay"
+        why: "a snapshot truncates the logs, so the next start has less to replay"
         source: T
       - phase: Snapshots of the replicas
         on: { roles: [master-aggregator] }
@@ -1680,7 +1680,7 @@ procedures:
         do: stop-node
         mode: parallel
         within: 10m
-        why: "before the leaves, so that no query runs while leaves are missing"
+        why: "aggregators stop before the leaves, so that no query runs while leaves are missing"
         source: D2
       - phase: No aggregator runs
         on: { roles: [master-aggregator, child-aggregator] }
@@ -1694,7 +1694,7 @@ procedures:
         do: stop-node
         mode: parallel
         within: 15m
-        why: "they stop last, so that no aggregator treats them as failed"
+        why: "leaves stop last, so that no aggregator treats them as failed"
         source: D2
   start:
     adopts: true
@@ -1716,7 +1716,7 @@ procedures:
         on: { roles: [leaf] }
         do: check-recovered
         until: recovered
-        why: "a master that starts before them would fail over; while the master is down, recovery ends at pending"
+        why: "a master that starts before the leaves would fail them over; while the master is down, recovery ends at pending"
         source: "U2; T"
       - phase: Child aggregators
         on: { roles: [child-aggregator] }
@@ -1724,27 +1724,27 @@ procedures:
         mode: parallel
         until: connectable
         within: 10m
-        why: "they are fully up only after the master, with which they register"
+        why: "child aggregators are fully up only once they have registered with the master"
         source: "U1; 10"
       - phase: Leaves recovered, again
         on: { roles: [leaf] }
         do: check-recovered
         until: recovered
-        why: "right before the master, which attaches what it finds"
+        why: "the master attaches the leaves that it finds, so they are checked right before it starts"
         source: U2
       - phase: Master aggregator
         on: { roles: [master-aggregator] }
         do: start-node
         until: connectable
         within: 10m
-        why: "last: it attaches leaves and partitions where they were"
+        why: "the master starts last, so that it attaches leaves and partitions where they were"
         source: U3
       - phase: Attach
         on: { roles: [leaf] }
         owing: attachment
         do: attach-leaf
         within: 1h
-        why: "an aborted roll or a drain detached it"
+        why: "an aborted roll or a drain has left this leaf detached"
         source: W
       - phase: Every node online
         do: check-online
@@ -1816,7 +1816,7 @@ procedures:
         do: detach-leaf
         requires: [master-online, leaf-floor, last-copy, no-orphans, partitions-balanced]
         within: 30m
-        why: "the master promotes the replicas first; a leaf that just stops is a failure"
+        why: "a detach promotes the replicas first. The master treats a leaf that stops without one as failed"
         source: W
       - phase: Stop
         on: { roles: [leaf] }

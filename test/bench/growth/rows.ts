@@ -50,7 +50,7 @@ const QUERIES: readonly Row[] = [
     // The first search has to read what later ones find in memory.
     listRuns("of a ticket", "ticket", "CHG-1", { ticket: "CHG-1" }),
     listRuns("that failed", "state", "failed", { states: ["failed"] }),
-    query("runs", "runs --orders", ["ListRuns", { orders: true }], "/v1/runs?orders=true"),
+    query("runs", "runs", ["ListRuns", { orders: true }], "/v1/runs?orders=true"),
   ),
   ...onShapes(
     ["large", "history"],

@@ -61,7 +61,7 @@ test("a silent agent and a frozen server are each said once", LIMIT, async () =>
       runShell("etcd-2", `systemctl kill -s CONT ${unit}`),
     );
     expect.soft(plan).toContain("REFUSED by 1 rule");
-    expect.soft(plan).not.toMatch(/Not checked|undefined/);
+    expect.soft(plan).not.toMatch(/could not be made|undefined/);
     await awaitGreen();
   }
 });

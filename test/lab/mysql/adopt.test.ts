@@ -7,6 +7,6 @@ import { mysql } from "./database.ts";
 testAdoption(mysql, (hosts) => {
   test("every check runs on the adopted site", { timeout: 5 * 60_000 }, async () => {
     for (const verb of ["roll", "restart"])
-      expect(await expectDone(hosts, ADMIN, `plan ${verb} --all`)).not.toContain("Not checked");
+      expect(await expectDone(hosts, ADMIN, `plan ${verb} --all`)).not.toContain("could not be made");
   });
 });

@@ -51,7 +51,7 @@ test("a dependency through a unit that is not active is found, and Wants= is non
   await depend("PartOf=between.target");
   expect(await say(3, `plan roll ${STORE}`)).toContain("patroni.service has PartOf=between.target");
   await depend("Wants=etcd.service");
-  expect(await say(0, `plan roll ${STORE}`)).not.toContain("Not checked: which other nodes");
+  expect(await say(0, `plan roll ${STORE} -o wide`)).not.toContain("Not checked: which other nodes");
 });
 
 test("a drain stops PostgreSQL first, and is not refused", limit, async () => {

@@ -143,7 +143,7 @@ describe("Patroni behind PgBouncer and HAProxy", () => {
       await nameServers();
       const readRights = () => hosts.run(PROXY, ["stat", "--format=%U:%G %a", SETTINGS]);
       const rights = await readRights();
-      expect(await run(0, `roll ${cluster} --yes`)).not.toContain("Not checked: whether pool");
+      expect(await run(0, `roll ${cluster} --yes -o wide`)).not.toContain("Not checked: whether pool");
       await run(0, `log ${cluster}`);
       await expectNoFailedWrite(hosts);
       expect(await routeToLeader()).not.toBe(before);

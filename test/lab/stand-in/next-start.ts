@@ -14,7 +14,7 @@ export function testNextStart(cluster: string, host: string, faults: readonly Fa
 
   test("a healthy cluster passes every check", LIMIT, async () => {
     await waitUntilWhole(hosts);
-    expect(await expectExit(hosts, 0, `plan restart ${cluster}`)).not.toContain("Not checked");
+    expect(await expectExit(hosts, 0, `plan restart ${cluster}`)).not.toContain("could not be made");
   });
 
   test.for(faults)("a restart is refused: %s", LIMIT, async ([says, cause, repair]) => {

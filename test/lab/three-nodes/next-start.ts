@@ -71,5 +71,5 @@ export async function expectHeldAfterPlan(hosts: Hosts, { cluster, unit }: Datab
 export async function expectAllChecked(hosts: Hosts, { cluster }: Database): Promise<void> {
   const { exitCode, stdout, stderr } = await muster(hosts, `plan roll ${cluster} -o json`, WITHIN_MS);
   expect(exitCode, `${stdout} ${stderr}`).toBe(0);
-  expect(stdout).not.toContain("Not checked");
+  expect(stdout).not.toContain("could not be made");
 }

@@ -30,7 +30,7 @@ await testVariants("atscale", atscaleScene(), {
     ["e1", { ...left(POSTGRES), ...only(service("database", "STOPPED")) }, "no: 1 process left"],
     ["e1", left(POSTGRES, { pid: 8, name: "patroni" }), "no: 2 processes left"],
     ["e1", left({ ...POSTGRES, contains: { backgroundWriter: false } }), "no: 1 process left"],
-    ["e1", left({ ...POSTGRES, name: "postmaster" }), "hopeless: Patroni has left and Postgres runs on without it"],
+    ["e1", left({ ...POSTGRES, name: "postmaster" }), "hopeless: Patroni has exited and Postgres still runs"],
   ],
   "conditions.stopping": [
     ["e1", unlisted("Fault 6: SHUTDOWN_STATE"), "yes."],

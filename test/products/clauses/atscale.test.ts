@@ -14,7 +14,7 @@ await testCases("atscale", atscaleScene(), {
     [
       "e1",
       { ...STOPPED, processes: { processes: [POSTGRES] } },
-      "hopeless: Patroni has left and Postgres runs on without it",
+      "hopeless: Patroni has exited and Postgres still runs",
     ],
   ],
   "conditions.stopping": [

@@ -68,10 +68,12 @@ test("autostart leaves the master down", async () => {
 test.for(["start", "restart"])("a %s without a leaf names the risk, unless the leaf is detached", async (verb) => {
   const { site } = await openSite();
   await site.carryOut("stop db");
-  expect(await site.exits(0, `plan ${verb} db --without l1`)).toContain("Risk of failover: in a start without l1");
+  expect(await site.exits(0, `plan ${verb} db --without l1 -o wide`)).toContain(
+    "Risk of failover: in a start without l1",
+  );
   for (const line of ["start db", "host drain l1"]) await site.carryOut(line);
   await site.cutPower();
-  expect(await site.exits(0, `plan ${verb} db --without l1`)).not.toContain("Risk of failover");
+  expect(await site.exits(0, `plan ${verb} db --without l1 -o wide`)).not.toContain("Risk of failover");
 });
 
 test("a start that has waited in vain for a left-out leaf is not resumed without it", async () => {

@@ -15,7 +15,7 @@ test("a SingleStore roll says what it leaves detached, and which need for a rest
   await site.settle();
   const verdict = await site.exits(0, "why db.1");
   expect(verdict).not.toContain("No restart is pending");
-  expect(await site.exits(0, "runs --ticket CHG-7")).toMatch(/db\.1 .*\nAdd --orders for patches/);
+  expect(await site.exits(0, "runs --ticket CHG-7")).toMatch(/^db\.1 .*CHG-7/m);
   expect(await site.exits(0, "runs --ticket CHG-8 --orders")).toBe("No run matches.\n");
 });
 

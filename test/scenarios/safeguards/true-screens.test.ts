@@ -27,7 +27,8 @@ test("a silent agent is one refusal, with its error", async () => {
   await pass(100_000);
   const plan = await exits(3, "plan restart db");
   expect(plan).toMatch(/REFUSED by 1 rule.*\n.*agent-silent.*connection refused/);
-  expect(plan).not.toMatch(/Not checked.*f1|--override/);
+  expect(plan).not.toContain("--override");
+  expect(await exits(3, "plan restart db -o wide")).not.toMatch(/Not checked.*f1/);
 });
 
 test("the plan of a folder has the order of its needs, and says what it assumes", async () => {

@@ -137,7 +137,7 @@ test("the pause of an overdue tool says what a kill would break", async () => {
 
 test("SingleStore: the plan says where the guard of versions has nothing to compare with", async () => {
   const { exits, stage } = await openSite({ product: "singlestore" });
-  expect(await exits(0, "plan roll db --while-down change")).not.toContain("Not checked: version-changed");
+  expect(await exits(0, "plan roll db --while-down change -o wide")).not.toContain("Not checked: version-changed");
   (stage.world as SingleStoreHosts).versions.set("l2", "");
-  expect(await exits(0, "plan roll db --while-down change")).toContain("Not checked: version-changed on l2");
+  expect(await exits(0, "plan roll db --while-down change -o wide")).toContain("Not checked: version-changed on l2");
 });

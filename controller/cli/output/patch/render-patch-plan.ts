@@ -5,11 +5,13 @@ import { formatCount } from "../../../../shared/text.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { renderNextSteps } from "../next-lines.ts";
-import { bindingLines, LABEL } from "../plan/binding-lines.ts";
+import { bindingLines } from "../plan/binding-lines.ts";
+import { noteLines } from "../plan/note-lines.ts";
 import { renderJobEstimate } from "../plan/plan-summary.ts";
 import { refusedBlock } from "../plan/refusal-lines.ts";
 import { commands } from "../plan/render-plan.ts";
-import { maskName, mergeFindings } from "../text/alike.ts";
+import { warningLines } from "../plan/warning-lines.ts";
+import { maskName } from "../text/alike.ts";
 import { columns } from "../text/columns.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle } from "../text/style.ts";
@@ -58,17 +60,8 @@ export function renderPatchPlan(message: OrderPlan, footer: readonly string[], s
     ...summarizePatchPlan(message, style),
     "",
     ...columns(["", "HOST", "BEGINS", "DOES"], rows, style),
-    ...listHostCommands(steps).flatMap((line, i) => wrapUnder(i === 0 ? "Runs  " : "      ", line, style.width)),
-    ...plans.flatMap((plan) => [
-      "",
-      paint(style, "bold", `${plan.cluster} · ${plan.title || plan.product}`),
-      ...bindingLines(plan.bindings, style),
-      ...(style.isWide ? commands(plan, style) : []),
-      ...mergeFindings(
-        plan.notes,
-        plan.nodes.map(({ node }) => node),
-      ).flatMap((note) => wrapUnder("Note".padEnd(LABEL), note, style.width)),
-    ]),
+    ...(style.isWide ? listDetails(steps, plans, style) : []),
+    ...noteLines(plans, style),
     ...(once.length > 0
       ? [
           "",
@@ -83,6 +76,17 @@ export function renderPatchPlan(message: OrderPlan, footer: readonly string[], s
     ...footer,
   ].join("\n");
 }
+
+/** The commands of the hosts, then the roles and commands of each cluster. */
+const listDetails = (steps: OrderPlan["steps"], plans: OrderPlan["plans"], style: TextStyle): string[] => [
+  ...listHostCommands(steps).flatMap((line, i) => wrapUnder(i === 0 ? "Runs  " : "      ", line, style.width)),
+  ...plans.flatMap((plan) => [
+    "",
+    paint(style, "bold", `${plan.cluster} · ${plan.title || plan.product}`),
+    ...bindingLines(plan.bindings, style),
+    ...commands(plan, style),
+  ]),
+];
 
 const nameHosts = (host: string): string =>
   host.includes(", ") ? `${shortList(host.split(", "))} together` : host || "-";
@@ -110,16 +114,12 @@ export function summarizePatchPlan(message: OrderPlan, style: TextStyle): string
   const hosts = formatCount(count("patch"), "host");
   const isUndo = plans.some(({ phases }) => phases.some(({ action }) => parseTaskAction(action)?.isUndo));
   const title = `${isUndo ? "UNDO the tasks" : `PATCH ${hosts}`} of ${shortList(plans.map(({ cluster }) => cluster))} · reboot: ${reboot}`;
-  const all = [
-    ...warnings,
-    ...plans.flatMap((plan) =>
-      plan.warnings.flatMap((text) => (warnings.includes(text) ? [] : `${plan.cluster}: ${text}`)),
-    ),
-    ...(plans.some(({ needsApproval }) => needsApproval) ? ["A second person must approve it before it starts."] : []),
-  ];
+  const approval = plans.some(({ needsApproval }) => needsApproval)
+    ? ["A second person must approve it before it starts."]
+    : [];
   return [
     ...wrapInTone(style, "bold", "", title),
     ...renderJobEstimate(message, style),
-    ...all.flatMap((text) => wrapUnder("!  ", text, style.width)).map((line) => paint(style, "warn", line)),
+    ...warningLines([...warnings, ...approval], style, plans),
   ];
 }

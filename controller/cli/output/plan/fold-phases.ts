@@ -13,6 +13,7 @@ import { wrapInTone } from "../text/wrap.ts";
 import { command, isCheck, isRollCall, rememberedAt } from "./phase-table.ts";
 
 type Step = Numbered<Phase>;
+type ShownStep = Step & { readonly numbers: string };
 /** Neighbouring phases of one turn, or of none. */
 type Steps = readonly [Step, ...Step[]];
 
@@ -50,12 +51,18 @@ export function foldPhases(plan: Plan, style: TextStyle): string[] {
 }
 
 /** Leaves out a phase without a command for any node, and a check of what the phase before it has waited for. */
-const selectTelling = (steps: readonly Step[]): Step[] =>
-  steps.filter(({ phase }, i) =>
+function selectTelling(steps: readonly Step[]): ShownStep[] {
+  const telling = steps.filter(({ phase }, i) =>
     isCheck(phase)
       ? phase.gate?.condition !== steps[i - 1]?.phase.gate?.condition
       : phase.nodes.length + phase.proxySteps.length > 0,
   );
+  // A row also stands for the phases that are left out beside it, so that no number is skipped.
+  return telling.map((step, i) => {
+    const [from, until] = [i === 0 ? 0 : step.number, telling[i + 1]?.number ?? Number.POSITIVE_INFINITY];
+    return { ...step, numbers: formatNumbers(steps.filter(({ number }) => number >= from && number < until)) };
+  });
+}
 
 const isSoak = ({ phase }: Step): boolean => phase.action === SOAK_ACTION;
 
@@ -93,18 +100,18 @@ function foldCanary(steps: Steps): Row {
   return { cells: [formatNumbers(steps)], line: `Canary ${steps[0].phase.turn}: ${parts.join("; ")}` };
 }
 
-function listPhaseRows(plan: Plan, { phase, number }: Step, withNodes: boolean): Row[] {
+function listPhaseRows(plan: Plan, { phase, numbers }: ShownStep, withNodes: boolean): Row[] {
   const gate = `${phase.gate?.condition ?? ""}${rememberedAt(plan, phase)}`;
   const nodes = withNodes ? nameNodes(plan, phase) : "";
   const note = (line: string): Row => ({ cells: [""], line, tone: "dim" });
   const proxies = phase.proxySteps.length > 0 ? [note(`proxies: ${phase.proxySteps.join("; ")}`)] : [];
-  if (isCheck(phase)) return [{ cells: [String(number), nodes], line: `waits for: ${gate}` }, ...proxies];
+  if (isCheck(phase)) return [{ cells: [numbers, nodes], line: `waits for: ${gate}` }, ...proxies];
   if (phase.nodes.length === 0) return proxies;
   const does = command(
     phase,
     phase.does.filter(({ node }) => node === phase.nodes[0]),
   );
-  return [{ cells: [String(number), nodes, does, gate] }, ...proxies];
+  return [{ cells: [numbers, nodes, does, gate] }, ...proxies];
 }
 
 /** By name where they fit, and otherwise by their number. */

@@ -14,6 +14,7 @@ import { sanitizeMessage } from "../text/sanitize-message.ts";
 import type { TextStyle } from "../text/style.ts";
 import { wrapInTone } from "../text/wrap.ts";
 import { isCheck } from "./phase-table.ts";
+import { warningLines } from "./warning-lines.ts";
 
 /** More nodes than this are counted instead of named. */
 const MAX_NAMED = 6;
@@ -29,7 +30,7 @@ export function summaryLines(message: Plan, style: TextStyle, isAlone = true): s
   const warnings = new Set([plan.outageWarning, ...plan.warnings, ...plan.overridden].filter(Boolean));
   return [
     ...wrapInTone(style, "bold", "", `${plan.verb.toUpperCase()} ${plan.cluster}, ${text}`),
-    ...[...warnings].flatMap((warning) => wrapInTone(style, "warn", "!  ", warning)),
+    ...warningLines([...warnings], style),
   ];
 }
 

@@ -11,28 +11,27 @@ import type { PlanOptions } from "../../../cluster/plan/plan-types.ts";
 import { repeatRunRequest, selectRunFlags } from "../../../cluster/plan/repeat-request.ts";
 import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { renderNextSteps } from "../next-lines.ts";
-import { alike, mergeFindings } from "../text/alike.ts";
+import { alike } from "../text/alike.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import type { TextStyle } from "../text/style.ts";
 import { day, timeOfDay } from "../text/times.ts";
 import { wrapInTone, wrapUnder } from "../text/wrap.ts";
 import { bindingLines, LABEL, withoutVerdict } from "./binding-lines.ts";
 import { foldPhases } from "./fold-phases.ts";
+import { noteLines } from "./note-lines.ts";
 import { isCheck, isRollCall, phaseTable } from "./phase-table.ts";
 import { refusedBlock } from "./refusal-lines.ts";
+import { listHiddenNotes, warningLines } from "./warning-lines.ts";
 
 /** `footer`: lines that say what can be done with this plan. */
 export function renderPlan(message: Plan, footer: readonly string[], style: TextStyle): string {
   const plan = sanitizeMessage(message);
   const nodes = plan.nodes.map(({ node }) => node);
-  const notes = [
-    ...(plan.needsApproval ? ["A second person must approve it before it starts."] : []),
-    ...mergeFindings(plan.notes, nodes),
-  ];
+  const approval = plan.needsApproval ? ["A second person must approve it before it starts."] : [];
   const isRefused = plan.refused.length > 0;
   // What is known of the nodes is incomplete then, and the refusal says why.
   const isOfAgents = isRefused && !style.isWide && plan.refused.every(({ rule }) => rule.startsWith("agent-"));
-  const warnings = plan.warnings.flatMap((text) => wrapInTone(style, "warn", "!  ", text));
+  const warnings = warningLines([...plan.warnings, ...listHiddenNotes(plan, style)], style);
   const hasEstimate = !isRefused && isTelling(plan.estimate) && plan.estimate.totalMs >= 1_000;
   const estimate = [
     ...(style.isWide || hasEstimate ? [describeEstimate(plan.estimate)] : []),
@@ -47,7 +46,7 @@ export function renderPlan(message: Plan, footer: readonly string[], style: Text
     ],
     style.isWide ? [...phaseTable(plan, style), ...commands(plan, style)] : isRefused ? [] : foldPhases(plan, style),
     isOfAgents ? [] : unclearNodes(plan, style),
-    notes.flatMap((note, i) => wrapUnder(i === 0 ? "Notes  " : "       ", note, style.width)),
+    noteLines([plan], style, approval),
     isRefused ? [...refusedBlock(plan.refused, style, nodes), ...renderNextSteps(plan.next, style)] : [],
   ];
   const text = blocks.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n");

@@ -2,16 +2,21 @@
 
 import { basename } from "node:path";
 import { about, age, took } from "../../../../shared/duration-text.ts";
-import { formatCount, omitState } from "../../../../shared/text.ts";
+import { formatNumbers } from "../../../../shared/plan-text.ts";
+import { formatCount, groupNeighbours, omitState } from "../../../../shared/text.ts";
 import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
+import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import { nameResult, showSteps } from "../../../../shared/wire/shown-states.ts";
+import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { isPowerStep, nameStep } from "../../../store/jobs/job-events.ts";
 import { renderNextSteps } from "../next-lines.ts";
 import { condensePatch, describeBegin } from "../patch/patch-steps.ts";
+import { noteLines } from "../plan/note-lines.ts";
 import { renderJobEstimate } from "../plan/plan-summary.ts";
 import { renderPlan } from "../plan/render-plan.ts";
+import { warningLines } from "../plan/warning-lines.ts";
 import { columns } from "../text/columns.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle, toneOf } from "../text/style.ts";
@@ -19,23 +24,40 @@ import { timeOfDay } from "../text/times.ts";
 import { quotedReason, titleLines, wrap, wrapInTone } from "../text/wrap.ts";
 import { pauseOptionLines } from "./run-blocks.ts";
 
-/** The steps, then the plan of each cluster. Refused plans come last, where the reader's eye is. */
+/**
+ * The steps, then the plans of the clusters. Of several clusters, a short plan shows only the warnings, the notes and the refused plans.
+ * Those come last, where the reader's eye is.
+ */
 export function renderJobPlan(message: OrderPlan, footer: readonly string[], style: TextStyle): string {
   const { verb, steps, plans, warnings } = sanitizeMessage(message);
   const title = `${verb.toUpperCase()} ${clusters(plans.length)} · in this order`;
-  const rows = showSteps({ verb, steps }).map((step, i) => ({
-    cells: [
-      String(i + 1),
-      describeStep(step),
-      step.after.length === 0 ? describeBegin(message) : afterWords(step.after),
-    ],
-  }));
+  const isShown = ({ refused }: Plan): boolean => style.isWide || plans.length === 1 || refused.length > 0;
+  const folded = plans.filter((plan) => !isShown(plan));
+  const approval = folded.some(({ needsApproval }) => needsApproval)
+    ? ["A second person must approve it before it starts."]
+    : [];
+  const numbered = showSteps({ verb, steps }).map((step, i) => ({ step, number: i + 1 }));
+  const groups = groupNeighbours(numbered, ({ step, number }) =>
+    !style.isWide && isPowerStep(step) && step.argv.length > 0 ? `${step.verb} ${step.after}` : String(number),
+  );
+  const rows = groups.map((group) => {
+    const [{ step }] = group;
+    return {
+      cells: [
+        formatNumbers(group),
+        group.length > 1 ? `${step.verb} ${shortList(group.map((one) => one.step.host))}` : describeStep(step),
+        step.after.length === 0 ? describeBegin(message) : afterWords(step.after),
+      ],
+    };
+  });
   return [
     paint(style, "bold", title),
     ...renderJobEstimate(message, style),
-    ...warnings.flatMap((text) => wrapInTone(style, "warn", "!  ", text)),
+    ...warningLines([...warnings, ...approval], style, folded),
     ...columns(["", "DOES", "BEGINS"], rows, style),
+    ...noteLines(folded, style),
     ...message.plans
+      .filter(isShown)
       .toSorted((a, b) => Math.sign(a.refused.length) - Math.sign(b.refused.length))
       .flatMap((plan) => ["", renderPlan(plan, [], style)]),
     ...footer,

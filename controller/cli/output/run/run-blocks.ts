@@ -57,7 +57,7 @@ export const hindranceLines = ({ hindrances }: Run, style: TextStyle): string[] 
   hindrances.flatMap((text) => wrapInTone(style, "bad", "!  ", text));
 
 /** The options of a pause: numbered, each with its command and its consequences. */
-export function pauseOptionLines({ choices, goingOn }: Pause, style: TextStyle): string[] {
+export function pauseOptionLines({ choices, goingOn, ongoingRisk }: Pause, style: TextStyle): string[] {
   const title = choices[0]?.recommended ? "Choose (the first is recommended)" : "Choose";
   const rows = choices.map(({ does, command }, i) => ({ lead: `  ${i + 1} ${does}   `, command }));
   const fits = (width: number, { command }: { readonly command: string }): boolean =>
@@ -75,7 +75,8 @@ export function pauseOptionLines({ choices, goingOn }: Pause, style: TextStyle):
   });
   const meanwhile = goingOn.length === 0 ? "" : `, and so does the work on ${listed(goingOn.map(({ node }) => node))}`;
   const leave = wrapUnder(`  ${choices.length + 1} `, `leave it paused; checks continue${meanwhile}`, style.width);
-  return [title, ...lines, ...leave];
+  const always = ongoingRisk ? wrapInTone(style, "warn", "", `Whatever you choose, ${ongoingRisk}.`) : [];
+  return [...always, title, ...lines, ...leave];
 }
 
 // Debts: what a run switched off and has not restored yet.

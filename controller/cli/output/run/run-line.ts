@@ -27,13 +27,15 @@ const omitError = ({ sentence, pause }: Run): string => sentence.replace(pause?.
  * What to do while a run waits: nothing, if every node it waits for answers and it takes no longer than usual, because
  * Muster pauses when it needs a person. Empty if that is not certain.
  */
-export function todoOf({ id, state, hindrances, phases, overdue, mode }: Run): string {
+export function todoOf({ id, state, hindrances, phases, overdue, mode, hasCountdown }: Run): string {
   if (state === "paused") return `See: muster why ${id}`;
   if (mode === "manual") return "";
   const begun = phases.find((phase) => phase.state === "begun");
   const late = begun !== undefined && begun.usualMs >= 0 && begun.elapsedMs > MUCH_LONGER * begun.usualMs;
   const silent = begun?.steps.some(({ progress }) => progress.startsWith("unknown")) === true;
-  return state === "running" && hindrances.length === 0 && !late && !overdue && !silent ? "Nothing to do." : "";
+  return state === "running" && hindrances.length === 0 && !late && !overdue && !silent && !hasCountdown
+    ? "Nothing to do."
+    : "";
 }
 
 /** A person should check a phase that takes more than this many times its typical duration. */

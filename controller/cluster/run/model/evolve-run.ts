@@ -185,6 +185,7 @@ function applyEvent(run: Run, event: RunEvent, edit: EditMap): Run {
       return {
         ...next,
         status: { is: "aborting", who: event.who, reason: event.reason, atMs: event.atMs, ...pause },
+        abortedBy: event.who,
         watermark: event.token,
       };
     }

@@ -4,6 +4,7 @@ import { formatChange } from "../../../../shared/advice/format-request.ts";
 import { goalOf } from "../../../../shared/definition/goals.ts";
 import type { Definition } from "../../../../shared/definition/schema.ts";
 import { inTwoUnits } from "../../../../shared/duration-text.ts";
+import { formatCount } from "../../../../shared/text.ts";
 import { isVerified } from "../../../../shared/wire/step-states.ts";
 import { isStanding } from "../../approvals/approval.ts";
 import { takesDown } from "../../plan/checks/stop-checks.ts";
@@ -57,8 +58,11 @@ export function summaryOf(
 
 /** One line for all checks that could not run after a change, such as those that need a running server. */
 function describeUnchecked({ uncheckedAfterChange: unchecked = [] }: Run): string[] {
-  const list = (field: "rule" | "node"): string => shortList([...new Set(unchecked.map((one) => one[field]))]);
-  return unchecked.length > 0 ? [`Not checked after the change: ${list("rule")} on ${list("node")}`] : [];
+  const list = (field: "rule" | "node"): string[] => [...new Set(unchecked.map((one) => one[field]))];
+  const checks = formatCount(list("rule").length, "check");
+  return unchecked.length > 0
+    ? [`${checks} could not be made on ${shortList(list("node"))} after the change; the log says why`]
+    : [];
 }
 
 function summarizeUnfinished(run: Run, definition: Definition, how: "failed" | "aborted", shows: Shows): VerdictRow[] {
@@ -137,7 +141,7 @@ function reached(run: Run): string {
   if (last === "roll") return rolled(run, counts.reached, left);
   return left.length === 0
     ? `UP: every node was seen up, ${counts.reached.size}/${run.cluster.nodes.length} nodes${wholeSeen(run)}, ${timeOf(run)}`
-    : `UP without ${left.join(", ")}, not checked, ${timeOf(run)}`;
+    : `UP without ${left.join(", ")}, which this run did not verify, ${timeOf(run)}`;
 }
 
 /** Returns the headline of a finished stop. `blockers` is undefined if the hosts were not evaluated. */
@@ -150,7 +154,7 @@ function summarizeStop(run: Run, blockers: readonly PowerBlocker[] | undefined):
     return `NOT VERIFIED on ${left.join(", ")}: check there before you power off; ${hosts(run, counts.reached)} were seen stopped, ${timeOf(run)}${warning}`;
   if (warning) return `Stopped, ${timeOf(run)}${warning}`;
   const where = `on ${hosts(run, counts.reached)}, ${timeOf(run)}`;
-  return blockers?.length === 0 ? `${SAFE_TO_POWER_OFF}: ${goal(run)} ${where}` : `Stopped ${where}`;
+  return blockers?.length === 0 ? `${SAFE_TO_POWER_OFF}: every node was seen stopped ${where}` : `Stopped ${where}`;
 }
 
 /** The pause that the abort answered, if a node's command or its server caused it. */
@@ -193,7 +197,7 @@ function summarizeHalf(run: Run, { skipped }: Counts): string {
   if (skipped.length > 0)
     return `NOT VERIFIED on ${skipped.join(", ")}: the host counts as down. Check again with: ${formatChange(repeatHalf(run))}`;
   const word = run.plan.verb === "drain" ? "DRAINED" : "RETURNED";
-  return `${word}: ${run.options?.nodes?.join(", ")}, verified: ${goal(run)}, ${timeOf(run)}`;
+  return `${word}: ${run.options?.nodes?.join(", ")}, verified at ${timeOf(run)}`;
 }
 
 /** Returns the headline of a finished run that goes node by node. Each node is where its last step brought it. */

@@ -267,6 +267,8 @@ export interface Run {
   /** The changed nodes that have passed the checks before their start. */
   readonly clearedNodes?: readonly string[] | undefined;
   readonly uncheckedAfterChange?: readonly UncheckedRule[];
+  /** Who asked for the abort. Unlike the status, this outlasts the end of the run. */
+  readonly abortedBy?: string;
   /** With trials, by node: the server that has run since its turn. */
   readonly instances?: Readonly<Record<string, Instance>> | undefined;
   /** A turn that a person wants to be taken again. */

@@ -56,3 +56,7 @@ export function waitedOf({ view: input, node }: Context): number {
 
 /** Formats for display how long the step has waited, in real time. */
 export const waited = (context: Context) => toTheSecond(waitedOf(context) / context.view.speed);
+
+/** Like `waited`, but counted from the command, also across a pause or a change of controller. */
+export const waitedInAll = (context: Context): string =>
+  toTheSecond(waitedOf(context) / context.view.speed + context.run.waited.beforeMs);

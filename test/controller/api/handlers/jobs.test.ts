@@ -32,7 +32,7 @@ function waiting(job: Job = ORDER): FakeOffice {
 it("explain and status of a cluster that waits for its turn say what it waits for", () => {
   const open = record(runOf(planned("stop"), [], "app.3")).run;
   const orchestrator = waiting(recordRun(ORDER, { ...summarizeRun(open), parentJob: { id: "order.7", step: 0 } }));
-  const said = "Waiting for app.3 to be done before anything of bi-prod is touched (order.7).";
+  const said = "bi-prod waits for app.3 (order.7).";
   expect(waitingView(orchestrator, "bi-prod")).toMatchObject({
     state: "waiting",
     id: "",

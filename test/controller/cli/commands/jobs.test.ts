@@ -50,7 +50,7 @@ const order = (state: string, steps: OrderStep[], given: Partial<Order> = {}): O
 });
 const first = order("running", [
   step("bi", "running", { run: "bi.4", runPhase: 1, runPhases: 3, sentence: "Stopping bi-2." }),
-  step("wh", "waiting", { sentence: "Waiting for bi.4 to be done before anything of wh is touched." }),
+  step("wh", "waiting", { sentence: "wh waits for bi.4." }),
 ]);
 const done = order("done", [step("bi", "done", { run: "bi.4" }), step("wh", "done", { run: "wh.2" })], {
   endedMs: WALL_MS + 60_000,
@@ -64,13 +64,11 @@ const showing = (...jobs: Order[]): Script => ({
 const methods = (fleet: FakeFleet) => fleet.asked.map(([method]) => method);
 
 describe("stop of several clusters", () => {
-  it("shows the order first, then each plan, and starts nothing without a terminal", async () => {
+  it("shows the order, and starts nothing without a terminal", async () => {
     const fleet = await controller(showing(done));
     const ran = await muster(["stop", "wh", "bi", "--controller", fleet.address]);
     expect(ran.exit).toBe(3);
-    expect(ran.stdout).toMatch(
-      /STOP 2 clusters · in this order[\s\S]*1 +stop bi +at once[\s\S]*2 +stop wh +after 1[\s\S]*STOP bi ·[\s\S]*STOP wh ·/,
-    );
+    expect(ran.stdout).toMatch(/STOP 2 clusters · in this order[\s\S]*1 +stop bi +at once[\s\S]*2 +stop wh +after 1/);
     expect(methods(fleet)).toEqual(["PlanOrder"]);
   });
 
@@ -79,9 +77,7 @@ describe("stop of several clusters", () => {
     const ran = await muster(["stop", "--all", "--yes", "--ticket", "CHG-7", "--controller", fleet.address]);
     expect(ran.exit).toBe(0);
     expect(ran.stdout).toMatch(/^\d\d:\d\d:\d\dZ order\.7 stop bi=running bi\.4 phase=1\/3$/m);
-    expect(ran.stdout).toMatch(
-      /order\.7 stop wh=waiting \| Waiting for bi\.4 to be done before anything of wh is touched\.$/m,
-    );
+    expect(ran.stdout).toMatch(/order\.7 stop wh=waiting \| wh waits for bi\.4\.$/m);
     expect(ran.stdout.trimEnd().split("\n").at(-1)).toBe("Done in order: stop bi, stop wh.");
     expect(fleet.asked.find(([method]) => method === "StartOrder")?.[1]).toMatchObject({
       ...{ clusters: [], all: true, verb: "stop", pin: "0a0b0c0d", ticket: "CHG-7", onPause: "ask" },
@@ -136,6 +132,7 @@ describe("stop of several clusters", () => {
         commands: [],
         outputOn: "",
         margin: "",
+        ongoingRisk: "",
         error: null,
       },
     };
@@ -209,7 +206,7 @@ it("plan of several clusters executes nothing and prints the order with each pla
 it("an order is explained, resumed and skipped in by its name", async () => {
   const fleet = await controller({ order: () => first });
   const at = ["--controller", fleet.address];
-  expect((await muster(["explain", "order.7", ...at])).stdout).toContain("before anything of wh is touched");
+  expect((await muster(["explain", "order.7", ...at])).stdout).toContain("wh waits for bi.4");
   expect((await muster(["skip", "order.7", "bi", "--reason", "gone", ...at])).exit).toBe(0);
   expect(fleet.asked.at(-1)).toEqual([
     "AskOrder",

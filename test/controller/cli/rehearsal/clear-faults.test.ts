@@ -83,7 +83,7 @@ test("a fault is given, cleared and given again; a wrong one gives none", async 
   const { dir, listSet, pathOn } = await simulate([]);
   const runTask = () => execa(pathOn("b", join(SIMULATED_COMMANDS, "task")), ["task.note"]);
   await expect(give(dir, "a:silent", "z:silent")).rejects.toThrow('"z:silent" is not a fault');
-  await expect(give(dir, "a:site-check-fails")).rejects.toThrow("plays no site check");
+  await expect(give(dir, "a:site-check-fails")).rejects.toThrow("has no site check");
   expect(listSet()).toEqual([]);
   const active = ["a:silent", "b:task-fails"];
   for (const _ of [1, 2]) {

@@ -72,6 +72,8 @@ export function runOf(given: Partial<Run> = {}): Run {
     next: [],
     verdictRows: [],
     pausedOrder: "",
+    abortedBy: "",
+    hasCountdown: false,
     id: "bi-prod.42",
     ...{
       mode: "",
@@ -166,6 +168,7 @@ export const pausedRun = (): Run =>
     pause: {
       excerpts: [],
       margin: "",
+      ongoingRisk: "",
       rule: "command-failed",
       reason: "atscale_stop on bi-04 exited 1",
       sinceMs: WALL_MS - 180_000,

@@ -48,7 +48,7 @@ it.each([
 ] as const)("begins nothing behind a run that is %s", (_, run) => {
   expect(does(ORDER, run, null, running("c.1"))).toEqual([]);
   const { sentence } = decideJob(JOB_KINDS, withRuns(ORDER, run, null, over("c.1", "done")));
-  expect(sentence).toContain("Waiting for a.1 to be done before anything of b is touched.");
+  expect(sentence).toContain("b waits for a.1.");
 });
 
 it("begins a step when what it waits for is done", () => {

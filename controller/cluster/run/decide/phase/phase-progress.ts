@@ -170,10 +170,11 @@ function inOne({ plan }: RunPhase, nodes: readonly string[], shown: readonly Ste
   if (nodes.length < 2) return shown.map(sentenceOf).join(" ");
   if (!issuesCommands(plan)) return `${plan.name}: waiting for ${listed(nodes)}.`;
   const more = nodes.slice(MAX_TOLD);
-  const rest = more.length === 0 ? [] : [`And ${more.length} more: ${listed(more)}.`];
+  const rest = more.length === 0 ? [] : [`Also waiting for ${listed(more)}.`];
   const [first = "", second = ""] = shown.slice(0, MAX_TOLD).map(sentenceOf);
   const [one = "", other = ""] = nodes;
-  return [first, second.replaceAll(other, one) === first ? `Same for ${other}.` : second, ...rest].join(" ");
+  if (second.replaceAll(other, one) === first) return `${first} Also waiting for ${listed(nodes.slice(1))}.`;
+  return [first, second, ...rest].join(" ");
 }
 
 const othersOf = (decided: readonly StepDecision[]) =>

@@ -4,7 +4,7 @@
  */
 
 import { timeMs } from "../../../../../shared/definition/duration.ts";
-import { formatDuration } from "../../../../../shared/duration-text.ts";
+import { formatDuration, inTwoUnits } from "../../../../../shared/duration-text.ts";
 import { memoizeLast } from "../../../../../shared/memoize-last.ts";
 import { nameCommandPlace } from "../../../../../shared/text.ts";
 import { type Debt, isDebtOf } from "../../../plan/debt.ts";
@@ -27,7 +27,7 @@ import {
 } from "../../nodes/evaluate-node.ts";
 import { pauseWithError } from "../../nodes/last-error.ts";
 import { examineStalledWait } from "../../nodes/stalled-wait.ts";
-import { isUnseenTooLong, nearlyOverdue, overdue, waited, waitedOf } from "../../nodes/step-deadline.ts";
+import { isUnseenTooLong, nearlyOverdue, overdue, waited, waitedInAll, waitedOf } from "../../nodes/step-deadline.ts";
 import { append, idle, pausing, waitUntilSeen } from "../../nodes/step-decisions.ts";
 import { decideOnBlockingWork } from "./blocking-work.ts";
 import { conditionAnnotations } from "./condition-annotations.ts";
@@ -312,7 +312,7 @@ function decideWhileBlocked(context: Context, evidence: string): StepDecision | 
   if (about.is === "nothing" || !phase.plan.held) return null;
   const { asksBefore } = phase.plan.held;
   if (nearlyOverdue(context, timeMs(asksBefore, run.cluster.options)))
-    return pausing(context, "held", `${goalOf(context, "is not")} after ${waited(context)}, ${about.says}`);
+    return pausing(context, "held", `${goalOf(context, "is not")} after ${waitedInAll(context)}, ${about.says}`);
   const says = `Waiting for ${goalOf(context, "to be")}: ${evidence}; ${about.says}.`;
   const { probeRequest } = evaluateNode(run, input, node, phase.plan.until);
   if (about.is === "waiting") return idle(input, says, [probeRequest, ...about.probeRequests]);
@@ -348,7 +348,7 @@ function waiting(context: Context, evaluation: NodeEvaluation): string {
   const steady = input.timers.steady.get(node);
   const need = evaluation.condition.steady;
   if (steady)
-    return `${node} is in the target state (${Math.min(steady.observations, need.looks)} of ${need.looks} checks${need.for > 0 ? `, must last for ${formatDuration(Math.ceil(need.for / input.speed))}` : ""}).`;
+    return `${goalOf(context, "is")}. Muster checks that this lasts${need.for > 0 ? ` for ${inTwoUnits(Math.ceil(need.for / input.speed / 1_000) * 1_000)}` : ""}.`;
   const { progress } = evaluation.movement;
   const seen = [progress ?? "", truncateEvidence(evaluation.verdict.evidence)].filter((part) => part !== "").join("; ");
   return `Waiting for ${goalOf(context, "to be")}: ${seen}${age}.`;

@@ -8,7 +8,7 @@ const WIDE = { width: 120, colour: false, isWide: true };
 const widest = (text: string) => Math.max(...text.split("\n").map((line) => stringWidth(line)));
 
 const fullPlan = planOf({
-  warnings: ["From phase 1 until the next start every query fails and Design Center is lost."],
+  warnings: ["Until the next start, every query fails and Design Center is unavailable."],
   bindings: [
     {
       ...{ name: "leader", title: "Leader", node: "bi-02", standing: "seen", detail: "TL 3", ageMs: 1800 },
@@ -86,7 +86,7 @@ describe("a plan's screen", () => {
   });
 
   it("has the warnings, who leads and how that is known, the reasons, the deadlines, and notes about a node", () => {
-    expect(screen).toContain("!  From phase 1");
+    expect(screen).toContain("!  Until the next start");
     expect(screen.replaceAll(/\s+/g, " ")).toContain(
       "Leader bi-02 TL 3 · bi-03 replica running TL 3 lag 0 MB · maintenance off · bi-02 and bi-03 agree (checked 1.8 s ago)",
     );
@@ -108,7 +108,7 @@ describe("a plan's screen", () => {
   it("is repeated in one sentence with its main warning, for the line above the question", () => {
     const [summary, warning] = summaryLines(fullPlan, { width: 200, colour: false });
     expect(summary).toBe("STOP bi-prod, 2 nodes: Query engines (bi-05), Leader (bi-02). No time estimate yet.");
-    expect(warning).toMatch(/^! {2}From phase 1 until the next start every query fails/);
+    expect(warning).toMatch(/^! {2}Until the next start, every query fails/);
   });
 
   it("shows a statement as the vendor writes it, with the databases that it is for", () => {

@@ -37,8 +37,8 @@ test("other people's processes and exited services are notes of a stop, not of a
   const rows = [...["agent", "egress", "engine"].map((name) => service(name)), service("gov_rules", "EXITED")];
   world["bi-04"] = { ...world["bi-04"], services: services(...rows) };
   expect(planned("stop", world).notes).toEqual([
-    `bi-03 pid 4711 "/usr/bin/less" (dba, pts/0): not AtScale's, not waited for`,
-    "bi-04 gov_rules was EXITED already: will not be required at the next start",
+    `bi-03 pid 4711 "/usr/bin/less" (dba, pts/0): not AtScale's, so it is ignored`,
+    "bi-04 gov_rules was EXITED before the stop, so the next start does not wait for it",
   ]);
   expect(planned("start", world).notes).toEqual([]);
 });

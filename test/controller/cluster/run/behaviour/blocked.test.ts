@@ -75,7 +75,7 @@ test("a stop whose replica's Postgres is left running says so, and how it is shu
   const run = await fleet.settled();
   expect(run.status).toMatchObject({ is: "paused", rule: "blocked", node: "e1" });
   expect(run.status.is === "paused" && run.status.reason).toBe(
-    "e1 will not be stopped without your help: Patroni has left and Postgres runs on without it, as it does in maintenance mode",
+    "e1 will not be stopped without your help: Patroni has exited and Postgres still runs, as it does in maintenance mode",
   );
   const [first] = choicesOf(run, fleet.definition);
   expect(first?.does).toContain("kill -INT $(head -1 /opt/atscale/data/postgres/postmaster.pid)");

@@ -100,7 +100,7 @@ describe("a gate", () => {
     );
     const ages = looks.slice(-2).map(({ observation: o }) => (o.yields.result === "seen" ? pids(o.yields.value) : ""));
     expect(new Set(ages).size).toBe(1);
-    expect(fleet.sentences.some((sentence) => sentence.includes("1 of 2 checks"))).toBe(true);
+    expect(fleet.sentences.some((sentence) => sentence.includes("Muster checks that this lasts"))).toBe(true);
   });
 });
 

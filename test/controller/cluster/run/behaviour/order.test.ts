@@ -91,7 +91,7 @@ describe("the vendor's order", () => {
     await scene.fleet.settled();
     const acts = scene.fleet.events().flatMap((event) => {
       if (event.type === "command-issued") return [`command ${event.node}`];
-      return event.type === "step-seen" && !event.evidence.startsWith("definition") ? [`seen ${event.node}`] : [];
+      return event.type === "step-seen" && event.phase > 0 ? [`seen ${event.node}`] : [];
     });
     expect(acts.filter((act) => act.startsWith("command"))).toHaveLength(10);
     for (let i = 0; i < acts.length; i += 2) expect(acts[i]?.replace("command", "seen")).toBe(acts[i + 1]);

@@ -150,7 +150,7 @@ describe("autostart", () => {
   test("is warned about", async () => {
     const scene = singlestoreScene({ ...QUICK, text: WH_PAIR, faults: ["l2:autostart"] });
     const { notes } = await scene.fleet.plan("stop");
-    expect(notes.join("\n")).toMatch(/l2 is on a host whose memsql.service starts its nodes at boot.*--hold-autostart/);
+    expect(notes.join("\n")).toMatch(/l2 is on a host whose memsql.service would start it at boot.*--hold-autostart/);
     await done(scene, "stop");
     expect(scene.begun()).not.toContain("l2 disable-autostart");
   });
