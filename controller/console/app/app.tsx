@@ -22,6 +22,7 @@ import { RunPage } from "../pages/run.tsx";
 import { ProblemNote } from "../parts/page-parts.tsx";
 import { isJobId } from "../run/ask-button.tsx";
 import { announce, announced } from "./announce.ts";
+import { ConnectionNotes } from "./connection-notes.tsx";
 import { Help, helpOpen } from "./help.tsx";
 import { LoggedOut } from "./logged-out.tsx";
 import { RehearsalBanner } from "./rehearsal.tsx";
@@ -55,6 +56,7 @@ export function App() {
         </button>
       </header>
       <main id="main" class={isStale.value ? "outdated" : undefined} tabIndex={-1}>
+        <ConnectionNotes />
         <LeaderNote />
         {value.is === "in" && <Shown />}
         {value.is === "out" && <LoggedOut problem={value.problem} />}
@@ -146,7 +148,7 @@ function Freshness() {
   const since = age(Math.floor(silent / 1_000) * 1_000);
   return (
     <span class={stale ? "fresh stale" : "fresh"}>
-      {stale ? "nothing heard for " : "heard "}
+      {stale ? "no update for " : "updated "}
       <b>{since}</b>
       {!stale && " ago"}
     </span>

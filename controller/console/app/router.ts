@@ -9,8 +9,17 @@ export interface Address {
 export const address = signal(here());
 
 function here(): Address {
-  const parts = location.pathname.split("/").filter(Boolean).map(decodeURIComponent);
+  const parts = location.pathname.split("/").filter(Boolean).map(decodePart);
   return { parts, query: new URLSearchParams(location.search) };
+}
+
+/** A broken escape stays as it is, and then names nothing. */
+function decodePart(part: string): string {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    return part;
+  }
 }
 
 export function go(path: string, how: "push" | "replace" = "push"): void {

@@ -2,7 +2,7 @@
 
 import { groupTaskResults, listTaskTraits } from "../../../shared/tasks.ts";
 import { to } from "../app/router.ts";
-import { useRead } from "../app/use-read.ts";
+import { useReadPart } from "../app/use-read.ts";
 import { encoded } from "../live/api.ts";
 import type { TaskInfo, TaskList } from "../messages.ts";
 import { dateAndTime } from "../parts/sentence.ts";
@@ -29,7 +29,7 @@ const listColumns = (task: TaskInfo): Column<Row>[] => [
 ];
 
 export function ClusterTasks({ cluster }: { readonly cluster: string }) {
-  const { value } = useRead<TaskList>(`/v1/tasks?cluster=${encoded(cluster)}`, AGAIN_MS);
+  const value = useReadPart<TaskList>("the tasks", `/v1/tasks?cluster=${encoded(cluster)}`, AGAIN_MS);
   if (!value?.tasks.length) return null;
   return (
     <>

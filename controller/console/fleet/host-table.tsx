@@ -21,6 +21,8 @@ interface HostTableProps {
   readonly rows: readonly HostRow[];
   /** The agents have not answered yet. */
   readonly isReading: boolean;
+  /** The products that cannot be drained while they run. */
+  readonly undrainable: readonly string[];
   readonly chosen: readonly string[];
   readonly toggle: (host: string) => void;
 }
@@ -32,7 +34,7 @@ const AGENT_STATES: Readonly<Record<string, string>> = {
   NEVER_SEEN: "never seen",
 };
 
-export function HostTable({ rows, isReading, chosen, toggle }: HostTableProps) {
+export function HostTable({ rows, isReading, undrainable, chosen, toggle }: HostTableProps) {
   const unread = isReading ? <span class="dim">reading …</span> : <State is="unknown" />;
   const columns: Column<HostRow>[] = [
     {
@@ -53,7 +55,7 @@ export function HostTable({ rows, isReading, chosen, toggle }: HostTableProps) {
     { heading: "Updates", cell: describeUpdates },
     { heading: "Reboot", cell: describeReboot },
     { heading: "Node restart", cell: describeRestarts },
-    { heading: "Actions", class: "buttons", cell: listActions },
+    { heading: "Actions", class: "buttons", cell: (row) => listActions(row, undrainable) },
   ];
   return (
     <Table of="hosts" class="hosts" columns={columns} rows={rows} keyOf={({ host }) => host} detail={explainRow} />
@@ -199,12 +201,15 @@ function describeRestarts({ nodes, placed }: HostRow) {
   return placed.some(({ node }) => node.restartReason) ? null : "not needed";
 }
 
-function listActions({ host, nodes, drained, observeOnly }: HostRow) {
+function listActions({ host, nodes, drained, observeOnly, placed }: HostRow, undrainable: readonly string[]) {
   if (drained) return <ReturnLink drain={drained} />;
+  const needsOutage = placed.some(
+    ({ cluster }) => undrainable.includes(cluster.product) && cluster.state !== "stopped",
+  );
   return (
     !observeOnly &&
     nodes.length > 0 &&
-    Object.entries({ drain: "Drain", patch: "Patch" }).map(([verb, label]) => (
+    Object.entries({ ...(!needsOutage && { drain: "Drain" }), patch: "Patch" }).map(([verb, label]) => (
       <a
         key={verb}
         data-row

@@ -1,4 +1,5 @@
-/** Calls of the HTTP API. Every error is an ApiError that can be shown as it is. */
+/** The console's only way to call the controller. Every failure is an ApiError that says what is known and what to do. */
+import { signal } from "@preact/signals";
 import { escapeValue } from "../../../shared/text.ts";
 import type { Refusal } from "../messages.ts";
 
@@ -12,6 +13,8 @@ export interface Problem {
   readonly refused?: readonly Refusal[];
   /** Address of the leading controller, if another one answered. */
   readonly leader?: string;
+  /** The request got no answer, and may have changed something. */
+  readonly mayHaveActed?: boolean;
 }
 
 export class ApiError extends Error {
@@ -23,52 +26,136 @@ export class ApiError extends Error {
 }
 
 /** A plan checks every node first; the controller answers within its own limits. */
-const ANSWER_WITHIN_MS = 90_000;
+const ANSWER_WITHIN_S = 90;
+const SLOW_MS = 5_000;
+const NO_ANSWER = "no-answer";
 
-export const read = <T>(path: string, signal?: AbortSignal): Promise<T> => call<T>("GET", path, undefined, {}, signal);
+/** What a person can do if a request of each kind gets no answer. */
+const WITHOUT_ANSWER = {
+  read: "Runs continue without this page, which keeps trying. In a terminal: muster status",
+  plan: "Nothing was changed. Press “Plan again”.",
+  login: "Try again.",
+  change:
+    "It is not known whether the controller carried out the request. Close this dialog, and check the page and its log before you repeat it.",
+  start:
+    "It is not known whether it has begun. Press the button again: that opens it if it has begun, and never starts it twice. In a terminal: muster status",
+} as const;
+type RequestKind = keyof typeof WITHOUT_ANSWER;
 
-export const send = <T>(path: string, body: object, headers: Record<string, string> = {}): Promise<T> =>
-  call<T>("POST", path, body, headers);
+/** Replaces the remedies that speak of the API's fields or of flags. */
+const REMEDIES: Readonly<Record<string, string>> = {
+  "plan-changed": "Nothing was started. Read the new plan, and confirm again.",
+  "plan-refused": "Nothing was started.",
+  "approval-needed": "Nothing was started. Ask for an approval instead.",
+  "not-found": "Check the name in the address.",
+};
 
-async function call<T>(
-  method: string,
-  path: string,
-  body: object | undefined,
-  headers: Record<string, string>,
-  signal?: AbortSignal,
-): Promise<T> {
-  const late = AbortSignal.timeout(ANSWER_WITHIN_MS);
-  const response = await request(path, {
-    method,
-    headers: { accept: "application/json", ...(body ? { "content-type": "application/json" } : {}), ...headers },
-    body: body ? JSON.stringify(body) : null,
-    signal: signal ? AbortSignal.any([signal, late]) : late,
-  });
-  return JSON.parse(await response.text(), escapeValue) as T;
-}
+/** How many requests have been waiting for some seconds. */
+export const slowRequests = signal(0);
+/** Whether the controller has refused this browser's cookie since the last login. */
+export const isSessionRefused = signal(false);
 
-/** Rejects with an ApiError unless the answer is good. */
-export async function request(path: string, init: RequestInit): Promise<Response> {
-  let response: Response;
+export const read = <T>(path: string, signal?: AbortSignal): Promise<T> =>
+  call<T>("read", path, { method: "GET", signal: signal ?? null });
+
+export const send = <T>(kind: "plan" | "login" | "change", path: string, body: object): Promise<T> =>
+  call<T>(kind, path, encodePost(body));
+
+export const remove = (path: string): Promise<unknown> => call("login", path, { method: "DELETE" });
+
+/** Starts a run or job, or asks for its approval. If the answer is lost, the same request is sent again, which finds what the first began. */
+export async function start<T>(path: string, body: object, key: string): Promise<T> {
+  const init = encodePost(body, { "idempotency-key": key });
   try {
-    response = await fetch(path, init);
+    return await call<T>("start", path, init);
   } catch (error) {
-    if (init.signal?.aborted) throw error;
-    throw new ApiError(unavailable("The controller does not answer."));
+    if (!isUnanswered(problemOf(error))) throw error;
+    // A standby or an ended session refuses the second request without knowing about the first.
+    return await call<T>("start", path, init).catch((second: unknown) => {
+      throw [401, 421, 503].includes(problemOf(second).status) ? error : second;
+    });
   }
-  if (response.ok) return response;
-  const type = response.headers.get("content-type") ?? "";
-  if (!type.includes("json"))
-    throw new ApiError({ ...unavailable("The response did not come from Muster."), status: response.status });
-  throw new ApiError(JSON.parse(await response.text(), escapeValue) as Problem);
 }
 
-const unavailable = (detail: string): Problem => ({
-  status: 0,
-  title: "Not available now",
-  detail,
-  code: "controller-away",
-  remedy: "Runs continue without this page. It reconnects automatically; in a terminal: muster status",
+const encodePost = (body: object, headers: Record<string, string> = {}): RequestInit => ({
+  method: "POST",
+  headers: { "content-type": "application/json", ...headers },
+  body: JSON.stringify(body),
 });
+
+async function call<T>(kind: RequestKind, path: string, init: RequestInit): Promise<T> {
+  const deadline = new AbortController();
+  let isSlow = false;
+  const timers = [
+    setTimeout(() => deadline.abort(), ANSWER_WITHIN_S * 1_000),
+    setTimeout(() => {
+      isSlow = true;
+      slowRequests.value += 1;
+    }, SLOW_MS),
+  ];
+  try {
+    const response = await request(kind, path, {
+      ...init,
+      headers: { accept: "application/json", ...init.headers },
+      signal: AbortSignal.any([deadline.signal, ...(init.signal ? [init.signal] : [])]),
+    });
+    return response.status === 204 ? (null as T) : await readJson<T>(kind, response);
+  } catch (error) {
+    if (deadline.signal.aborted) throw unanswered(kind, `The controller did not answer within ${ANSWER_WITHIN_S} s.`);
+    throw error;
+  } finally {
+    for (const timer of timers) clearTimeout(timer);
+    if (isSlow) slowRequests.value -= 1;
+  }
+}
+
+/** Returns a good response, whose body is still to be read. It has no deadline, so that a stream can use it. */
+export async function request(kind: RequestKind, path: string, init: RequestInit): Promise<Response> {
+  const response = await fetch(path, init).catch(() => {
+    throw unanswered(kind, "The connection to the controller failed.");
+  });
+  if (response.ok) return response;
+  if (!response.headers.get("content-type")?.includes("problem+json"))
+    throw unanswered(kind, `Something other than Muster, such as a proxy, answered with HTTP ${response.status}.`);
+  const problem = await readJson<Problem>(kind, response);
+  if (problem.status === 401 && kind !== "login") isSessionRefused.value = true;
+  throw new ApiError({ ...problem, remedy: REMEDIES[problem.code] ?? problem.remedy });
+}
+
+async function readJson<T>(kind: RequestKind, response: Response): Promise<T> {
+  try {
+    return JSON.parse(await response.text(), escapeValue) as T;
+  } catch {
+    throw unanswered(kind, "The answer was cut off, or did not come from Muster.");
+  }
+}
+
+export const unanswered = (kind: RequestKind, detail: string): ApiError =>
+  new ApiError({
+    status: 0,
+    title: "No answer",
+    detail,
+    code: NO_ANSWER,
+    remedy: WITHOUT_ANSWER[kind],
+    mayHaveActed: kind === "change" || kind === "start",
+  });
+
+const isUnanswered = ({ code }: Problem): boolean => code === NO_ANSWER;
+
+/** Whether the same read may succeed later without anybody changing it. */
+export const isTemporary = (problem: Problem): boolean =>
+  isUnanswered(problem) || [401, 421, 429, 503].includes(problem.status);
+
+/** Any error that is not an ApiError is a bug in the page, and is shown as one. */
+export function problemOf(error: unknown): Problem {
+  if (error instanceof ApiError) return error.problem;
+  return {
+    status: 0,
+    title: "Error in this page",
+    detail: String(error),
+    code: "internal",
+    remedy: "Reload the page, and report this bug.",
+  };
+}
 
 export const encoded = encodeURIComponent;

@@ -1,8 +1,9 @@
 /** One run as it happens: its state, and the newest entries of its log. */
 import { signal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
+import { RETRY_MS } from "../app/use-read.ts";
 import type { LogEntry, Run, Status } from "../messages.ts";
-import { ApiError, encoded, type Problem, read } from "./api.ts";
+import { encoded, isTemporary, type Problem, problemOf, read } from "./api.ts";
 import { follow } from "./tab-stream.ts";
 
 /** How many events back the log begins: a run of 1,000 nodes has thousands. */
@@ -38,13 +39,16 @@ async function begin(id: string, withStatus: boolean, here: () => boolean): Prom
   try {
     const run = await read<Run>(`/v1/runs/${encoded(id)}?steps=exceptions`);
     if (!here()) return;
-    followed.value = { ...followed.peek(), run };
+    followed.value = { ...followed.peek(), run, problem: null };
     if (run.id === "") return watchCluster(run.cluster);
     const after = Math.max(0, run.events - LOG_EVENTS);
     const path = `/v1/runs/${encoded(run.id)}/events?after=${after}&status=${withStatus && run.endedMs === 0}`;
     follow({ path, hear: (event, data) => (event !== "status" || here()) && hear(id, event, data) });
   } catch (error) {
-    if (here() && error instanceof ApiError) followed.value = { ...followed.peek(), problem: error.problem };
+    if (!here()) return;
+    const problem = problemOf(error);
+    followed.value = { ...followed.peek(), problem };
+    if (isTemporary(problem)) setTimeout(() => here() && begin(id, withStatus, here), RETRY_MS);
   }
 }
 

@@ -2,13 +2,13 @@
 import { computed, signal } from "@preact/signals";
 import { go } from "../app/router.ts";
 import type { Session } from "../messages.ts";
-import { ApiError, type Problem, read, request, send } from "./api.ts";
+import { isSessionRefused, type Problem, problemOf, read, remove, send } from "./api.ts";
 
 const LINK = "#link=";
 /** Where the provider sends the browser back to. */
 const SIGN_ON_PAGE = "/login";
 const WANTED_PAGE = "muster-page";
-const LOGOUT_WITHIN_MS = 10_000;
+const AGAIN_MS = 3_000;
 
 export type Access =
   | { readonly is: "asking" }
@@ -36,26 +36,45 @@ export const mayActOn = (affected: readonly string[]): boolean => hasRoleOn(affe
 
 export const isFleetAdmin = (): boolean => session.value?.role === "admin" && session.value.clusters.length === 0;
 
+/** The secret of a link that the controller has not answered yet. */
+let link = "";
+
 export async function logIn(): Promise<void> {
   const { hash, pathname, search } = location;
   if (pathname === SIGN_ON_PAGE) return await finishSignOn(search);
-  const link = hash.startsWith(LINK) ? hash.slice(LINK.length) : "";
-  // A link works once: it must not stay in the address or its history.
-  if (link !== "") history.replaceState(null, "", pathname + search);
-  try {
-    access.value = { is: "in", session: await (link === "" ? read<Session>("/v1/session") : begin(link)) };
-  } catch (error) {
-    if (!(error instanceof ApiError)) throw error;
-    const { problem } = error;
-    if (problem.status === 401) access.value = { is: "out", problem: link === "" ? null : problem };
-    else access.value = { is: "away", problem };
+  if (hash.startsWith(LINK)) {
+    link = hash.slice(LINK.length);
+    // A link works once: it must not stay in the address or its history.
+    history.replaceState(null, "", pathname + search);
   }
+  try {
+    enter(await (link === "" ? read<Session>("/v1/session") : begin(link)));
+  } catch (error) {
+    const problem = problemOf(error);
+    if (problem.status === 401) access.value = { is: "out", problem: link === "" ? null : problem };
+    else {
+      access.value = { is: "away", problem: { ...problem, remedy: "This page keeps trying." } };
+      setTimeout(logIn, AGAIN_MS);
+      return;
+    }
+  }
+  link = "";
+}
+
+// A link that is pasted into an open tab changes only the fragment, and loads nothing.
+addEventListener("hashchange", () => {
+  if (location.hash.startsWith(LINK)) void logIn();
+});
+
+function enter(current: Session): void {
+  access.value = { is: "in", session: current };
+  isSessionRefused.value = false;
 }
 
 /** Leaves for the provider, unless that cannot be reached. */
 export async function beginSignOn(): Promise<void> {
   try {
-    const { url } = await send<{ url: string }>("/v1/sign-on", {});
+    const { url } = await send<{ url: string }>("login", "/v1/sign-on", {});
     sessionStorage.setItem(WANTED_PAGE, location.pathname + location.search);
     location.assign(url);
   } catch (error) {
@@ -68,27 +87,28 @@ async function finishSignOn(query: string): Promise<void> {
   // The provider's answer must not stay in the address or its history.
   go(/^\/(?![/\\])/.test(wanted) ? wanted : "/", "replace");
   try {
-    access.value = { is: "in", session: await send<Session>("/v1/sign-on/finish", { query }) };
+    enter(await send<Session>("login", "/v1/sign-on/finish", { query }));
   } catch (error) {
     showLoggedOut(error);
   }
 }
 
 function showLoggedOut(error: unknown): void {
-  if (!(error instanceof ApiError)) throw error;
-  access.value = { is: "out", problem: error.problem };
+  access.value = { is: "out", problem: problemOf(error) };
 }
 
 /** Loads the page again, so that nothing of the session stays in it. Rejects if the session has not ended. */
 export async function logOut(): Promise<void> {
-  await request("/v1/session", { method: "DELETE", signal: AbortSignal.timeout(LOGOUT_WITHIN_MS) });
+  await remove("/v1/session").catch((error: unknown) => {
+    if (problemOf(error).status !== 401) throw error;
+  });
   location.assign("/");
 }
 
 /** A used link is no reason to stay out where an earlier session is still valid. */
-async function begin(link: string): Promise<Session> {
+async function begin(secret: string): Promise<Session> {
   try {
-    return await send<Session>("/v1/session", { link });
+    return await send<Session>("login", "/v1/session", { link: secret });
   } catch (error) {
     return await read<Session>("/v1/session").catch(() => {
       throw error;
@@ -99,11 +119,10 @@ async function begin(link: string): Promise<Session> {
 /** Asked again when the leader may have changed. */
 export async function renewSession(): Promise<void> {
   const current = await read<Session>("/v1/session").catch(() => null);
-  if (current) access.value = { is: "in", session: current };
+  if (current) enter(current);
 }
 
-/** A standby may take over at any time. */
-const STANDBY_AGAIN_MS = 3_000;
+// At any time a standby may take over, and the person may log in again in another tab.
 setInterval(() => {
-  if (!document.hidden && session.value?.leads === false) void renewSession();
-}, STANDBY_AGAIN_MS);
+  if (!document.hidden && session.value && (!session.value.leads || isSessionRefused.value)) void renewSession();
+}, AGAIN_MS);

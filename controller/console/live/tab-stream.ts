@@ -6,7 +6,7 @@
 import { computed, effect, signal } from "@preact/signals";
 import { applyPatch, type Operation } from "fast-json-patch";
 import { escapeValue } from "../../../shared/text.ts";
-import { ApiError, type Problem, request } from "./api.ts";
+import { ApiError, type Problem, request, unanswered } from "./api.ts";
 import { nowMs } from "./clock.ts";
 
 export interface Source {
@@ -53,7 +53,10 @@ function reconnect(): void {
 document.addEventListener("visibilitychange", reconnect);
 effect(() => {
   const quietMs = nowMs.value - Math.max(heardMs.peek() ?? 0, connectedMs);
-  if (connection && quietMs > STALE_MS) reconnect();
+  if (!connection || quietMs <= STALE_MS) return;
+  streamProblem.value =
+    streamProblem.peek() ?? unanswered("read", `The controller has sent nothing for ${STALE_MS / 1_000} s.`).problem;
+  reconnect();
 });
 
 async function keepOpen(path: string, signal: AbortSignal): Promise<void> {
@@ -64,7 +67,9 @@ async function keepOpen(path: string, signal: AbortSignal): Promise<void> {
       failures = 0;
     } catch (error) {
       if (signal.aborted) return;
-      streamProblem.value = error instanceof ApiError ? error.problem : null;
+      const failure =
+        error instanceof ApiError ? error : unanswered("read", "The connection to the controller was lost.");
+      streamProblem.value = failure.problem;
       if (streamProblem.value?.status === 401 || streamProblem.value?.status === 404) return;
     }
     await new Promise((wake) => setTimeout(wake, Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * (failures + 1))));
@@ -74,7 +79,7 @@ async function keepOpen(path: string, signal: AbortSignal): Promise<void> {
 /** True if the stream has said all that it will ever say. */
 async function listen(path: string, signal: AbortSignal): Promise<boolean> {
   const headers = { accept: "text/event-stream", ...(lastId === "" ? {} : { "last-event-id": lastId }) };
-  const { body } = await request(`${path}${path.includes("?") ? "&" : "?"}patches=true`, { headers, signal });
+  const { body } = await request("read", `${path}${path.includes("?") ? "&" : "?"}patches=true`, { headers, signal });
   if (!body) return false;
   /** The last data of each kind of event. Every connection begins with whole states. */
   const states = new Map<string, object>();

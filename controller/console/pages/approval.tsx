@@ -92,7 +92,7 @@ function Asked({ approval }: { readonly approval: Approval }) {
 /** The answers stay in reach of a thumb, however long the plan is. */
 function Answer({ approval }: { readonly approval: Approval }) {
   const { id, who, clusters } = approval;
-  const approve = () => send(`/v1/approvals/${encoded(id)}/approve`, { plan: id });
+  const approve = () => send("change", `/v1/approvals/${encoded(id)}/approve`, { plan: id });
   return (
     <RequestedPlan approval={approval}>
       {(fits) => (
@@ -126,7 +126,7 @@ function Decline({
 }) {
   return (
     <ConfirmButton
-      act={(reason) => send(`/v1/approvals/${encoded(id)}/decline`, { reason })}
+      act={(reason) => send("change", `/v1/approvals/${encoded(id)}/decline`, { reason })}
       command={`muster decline ${id}`}
       follows={`Nothing starts, and ${who} is told.`}
       reason="optional"

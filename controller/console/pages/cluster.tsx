@@ -4,7 +4,7 @@ import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { omitState } from "../../../shared/text.ts";
 import { readVerb } from "../../../shared/verbs.ts";
 import { to } from "../app/router.ts";
-import { useRead } from "../app/use-read.ts";
+import { useReadPart } from "../app/use-read.ts";
 import { AttentionList, MutedList } from "../fleet/attention-list.tsx";
 import { ClusterState, HealthNotes } from "../fleet/cluster-state.tsx";
 import { ClusterTasks } from "../fleet/cluster-tasks.tsx";
@@ -26,8 +26,8 @@ const AGAIN_MS = 10_000;
 export function ClusterPage({ name }: { readonly name: string }) {
   const status = useStatus(name);
   const cluster = status?.clusters.find((one) => one.name === name);
-  const products = useRead<Products>("/v1/products").value;
-  const runs = useRead<Runs>(`/v1/runs?cluster=${encoded(name)}&limit=${EARLIER}`, AGAIN_MS).value;
+  const products = useReadPart<Products>("the procedures", "/v1/products");
+  const runs = useReadPart<Runs>("the earlier runs", `/v1/runs?cluster=${encoded(name)}&limit=${EARLIER}`, AGAIN_MS);
   if (!status || !cluster) return <Loading what={name} />;
   const attention = status.attention.filter((one) => one.cluster === name && one.reason !== "debt");
   const verbs = products?.products.find((product) => product.name === cluster.product)?.verbs ?? [];
@@ -112,7 +112,11 @@ const WINDOWS_AGAIN_MS = 30_000;
 
 /** A cluster's maintenance windows, in its own time zone. */
 function NextWindows({ cluster }: { readonly cluster: string }) {
-  const { value } = useRead<WindowList>(`/v1/clusters/${encoded(cluster)}/windows`, WINDOWS_AGAIN_MS);
+  const value = useReadPart<WindowList>(
+    "the maintenance windows",
+    `/v1/clusters/${encoded(cluster)}/windows`,
+    WINDOWS_AGAIN_MS,
+  );
   if (!value) return null;
   const { zone, openNow, windows } = value;
   const [first] = windows;

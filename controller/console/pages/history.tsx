@@ -88,7 +88,7 @@ function Jobs({ filters, query, page }: ListProps) {
       {value && (query && value.runs.length === 0 ? <p>No run matches.</p> : <RunList runs={value.runs} />)}
       {value?.nextCursor && <More href={`/history?show=jobs&${query}&cursor=${value.nextCursor}`}>Older runs</More>}
       <More href="/approvals">Approvals by a second person</More>
-      <PageFoot command={`muster runs${typeFilters(filters)} --orders`} path={path} />
+      <PageFoot command={`muster runs${typeFilters(filters)}`} path={path} />
     </>
   );
 }

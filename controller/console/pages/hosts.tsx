@@ -4,13 +4,13 @@ import { useMemo, useState } from "preact/hooks";
 import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { age } from "../../../shared/duration-text.ts";
 import type { NodeList } from "../../../shared/wire/generated/muster/controller/v1/NodeList.ts";
-import { useRead } from "../app/use-read.ts";
+import { useRead, useReadPart } from "../app/use-read.ts";
 import { DrainedHosts } from "../fleet/drained-hosts.tsx";
 import { type HostRow, HostTable } from "../fleet/host-table.tsx";
 import { encoded } from "../live/api.ts";
 import { nowMs } from "../live/clock.ts";
 import { useStatus } from "../live/status.ts";
-import type { HostInfo, Hosts, OkToStopResponse, Status } from "../messages.ts";
+import type { HostInfo, Hosts, OkToStopResponse, Products, Status } from "../messages.ts";
 import { encodeFilters, type Filter, Filters, LABEL_FILTER } from "../parts/filters.tsx";
 import { Command, Loading, PageFoot, ProblemNote, SearchField, Title } from "../parts/page-parts.tsx";
 import { sentence } from "../parts/sentence.ts";
@@ -45,6 +45,7 @@ export function HostsPage() {
     setChosen(chosen.includes(host) ? chosen.filter((one) => one !== host) : [...chosen, host]);
   const { value, problem } = useRead<Hosts>("/v1/hosts", AGAIN_MS);
   const facts = useRead<Hosts>(FACTS_PATH, FACTS_AGAIN_MS);
+  const products = useReadPart<Products>("the products", "/v1/products")?.products ?? [];
   const ofInventory = encodeFilters(INVENTORY_FILTERS);
   const answering = useRead<Hosts>(`/v1/hosts?${ofInventory || "limit=1"}`, AGAIN_MS);
   const answered = new Set(answering.value?.hosts.map(({ host }) => host));
@@ -76,6 +77,7 @@ export function HostsPage() {
       {facts.problem && (
         <p class="note warn">Systems, kernels and boots are unknown. {sentence(facts.problem.detail)}</p>
       )}
+      {problem && <ProblemNote problem={problem} />}
       <SearchField label="Find hosts by name, cluster, system or kernel" value={search} change={setSearch} />
       <Filters filters={[...FILTERS, ...INVENTORY_FILTERS]} />
       {answering.problem && <ProblemNote problem={answering.problem} />}
@@ -89,6 +91,7 @@ export function HostsPage() {
       <HostTable
         rows={found.sort(worstFirst)}
         isReading={!facts.value && !facts.problem}
+        undrainable={products.filter(({ canDrain }) => !canDrain).map(({ name }) => name)}
         chosen={chosen}
         toggle={toggle}
       />

@@ -25,6 +25,7 @@ export function NodePage({ run, node }: { readonly run: string; readonly node: s
       <Up href={to("runs", run)}>{run}</Up>
       <Title tab={`${node} · ${run}`}>{node}</Title>
       <p class="about">{[roles.join(" + "), host === node ? "" : `on ${host}`, cluster].filter(Boolean).join(" · ")}</p>
+      {problem && <ProblemNote problem={problem} />}
       <h2>In each phase</h2>
       <ol class="node-phases">
         {phases.map(({ index, name, part, gate, within, state, steps: [step] }) => (

@@ -47,6 +47,7 @@ export function PhasePage({ run, index }: { readonly run: string; readonly index
     <>
       <Up href={to("runs", run)}>{run}</Up>
       <Title tab={`${phase?.name ?? "Phase"} · ${run}`}>{phase ? phase.name : `${run} has no phase ${index}`}</Title>
+      {problem && <ProblemNote problem={problem} />}
       {phase && <GateLine gate={phase.gate} within={phase.within} />}
       {phase && phase.steps.length > 1 && (
         <label class="field">

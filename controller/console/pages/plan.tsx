@@ -6,7 +6,7 @@ import { formatPreview } from "../../../shared/advice/format-request.ts";
 import { readVerb } from "../../../shared/verbs.ts";
 import { announce } from "../app/announce.ts";
 import { address, go, to } from "../app/router.ts";
-import { encoded } from "../live/api.ts";
+import { encoded, type Problem } from "../live/api.ts";
 import { mayActOn } from "../live/session.ts";
 import { useStatus } from "../live/status.ts";
 import type { OrderPlan, Plan } from "../messages.ts";
@@ -17,7 +17,7 @@ import { addressRequest, linkPlan, namePower, nameSubjects, optionsIn } from "..
 import { PlanOptionsForm } from "../plan/plan-options-form.tsx";
 import { isRefused, listPlans, PlanView } from "../plan/plan-view.tsx";
 import { RefusedPlan } from "../plan/refusals.tsx";
-import { StartForm } from "../plan/start-form.tsx";
+import { StartForm, useStartDraft } from "../plan/start-form.tsx";
 import { usePlan } from "../plan/use-plan.ts";
 
 /** Without `cluster`, the address names the clusters or the host. */
@@ -31,6 +31,14 @@ export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; re
   };
   const again = useSignal(0);
   const isEdited = useSignal(false);
+  const draft = useStartDraft();
+  /** Why the last start was refused and the plan was made again. */
+  const outdated = useSignal<Problem | null>(null);
+  const planAgain = (why: Problem | null = null): void => {
+    outdated.value = why;
+    again.value += 1;
+    if (why) scrollTo(0, 0);
+  };
   const { value: made, problem } = usePlan<Plan | OrderPlan>(...addressRequest(request, "plans"), again.value);
   useEffect(() => {
     if (made) announce(isRefused(made) ? "The plan is refused." : "The plan is ready.");
@@ -38,6 +46,7 @@ export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; re
 
   const change = (next: typeof request.options) => {
     isEdited.value = false;
+    outdated.value = null;
     go(linkPlan(verb, request.clusters, next), "replace");
   };
   const isOfHosts = request.clusters.length === 0;
@@ -54,17 +63,18 @@ export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; re
         <Title tab={`Plan: ${verb} ${subjects}`}>
           Plan: <span class="verb">{namePower(request.options) || verb}</span> {subjects}
         </Title>
-        <button type="button" onClick={() => (again.value += 1)}>
+        <button type="button" onClick={() => planAgain()}>
           Plan again
         </button>
       </div>
+      {outdated.value && <ProblemNote problem={outdated.value} />}
       {problem && <ProblemNote problem={problem} />}
       {!made && !problem && <p class="dim">Checking every node. Nothing is changed …</p>}
       {made && (
         <PlanView
           made={made}
           refusals={(plan) => (
-            <RefusedPlan plan={plan} request={request} change={change} planAgain={() => (again.value += 1)} />
+            <RefusedPlan plan={plan} request={request} change={change} planAgain={() => planAgain()} />
           )}
         />
       )}
@@ -76,7 +86,7 @@ export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; re
         change={change}
       />
       {made && !isRefused(made) && mayActOn(affected) && (
-        <StartForm plan={made} request={request} isEdited={isEdited.value} changed={() => (again.value += 1)} />
+        <StartForm plan={made} request={request} isEdited={isEdited.value} draft={draft} changed={planAgain} />
       )}
       {made && !mayActOn(affected) && (
         <p class="note">Starting this takes the operator role for {affected.join(", ")}.</p>

@@ -114,7 +114,7 @@ function ArmButton({ ups }: { readonly ups: Ups }) {
     <ConfirmButton
       command={`muster ups ${verb}`}
       follows={describeArming(ups)}
-      act={(reason) => send(`/v1/ups/${verb}`, { reason })}
+      act={(reason) => send("change", `/v1/ups/${verb}`, { reason })}
       reason="optional"
       does={label}
       allowed={isFleetAdmin()}

@@ -102,6 +102,7 @@ function About({ run }: { readonly run: Run }) {
           User: who,
           Reason: reason,
           Ticket: ticket,
+          "Aborted by": run.abortedBy,
           "Part of": run.order && <a href={to("runs", run.order)}>{run.order}</a>,
         }}
       />

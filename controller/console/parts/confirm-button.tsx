@@ -6,7 +6,7 @@ import { useRef } from "preact/hooks";
 import { quoteForShell } from "../../../shared/text.ts";
 import { announce } from "../app/announce.ts";
 import { RehearsalNote } from "../app/rehearsal.tsx";
-import { ApiError, type Problem } from "../live/api.ts";
+import { type Problem, problemOf } from "../live/api.ts";
 import { renewSession } from "../live/session.ts";
 import { Command, ProblemNote } from "./page-parts.tsx";
 import { sentence } from "./sentence.ts";
@@ -44,13 +44,14 @@ export function ConfirmButton({ act, reason: takes, does, allowed, ...look }: Co
       announce(`Asked: ${does}`);
       dialog.current?.close();
     } catch (error) {
-      if (!(error instanceof ApiError)) throw error;
-      problem.value = error.problem;
-      if (error.problem.status === 421) await renewSession();
+      problem.value = problemOf(error);
+      if (problem.value.status === 421) await renewSession();
     } finally {
       busy.value = false;
     }
   };
+  // A second click could run a command twice, so the person first has to return to the page.
+  const mayHaveActed = problem.value?.mayHaveActed;
   return (
     <>
       <button
@@ -59,7 +60,10 @@ export function ConfirmButton({ act, reason: takes, does, allowed, ...look }: Co
         data-key={keyName}
         disabled={!allowed}
         title={allowed ? command : "Your role may not do this"}
-        onClick={() => dialog.current?.showModal()}
+        onClick={() => {
+          problem.value = null;
+          dialog.current?.showModal();
+        }}
       >
         {children}
         <code>{command}</code>
@@ -84,8 +88,8 @@ export function ConfirmButton({ act, reason: takes, does, allowed, ...look }: Co
           <RehearsalNote />
           {problem.value && <ProblemNote problem={problem.value} />}
           <div class="actions">
-            <button type="submit" class="main" disabled={busy.value}>
-              {busy.value ? "Asking …" : does}
+            <button type="submit" class="main" disabled={busy.value || mayHaveActed}>
+              {busy.value ? "Waiting for the controller …" : does}
             </button>
             <button type="button" onClick={() => dialog.current?.close()}>
               Back

@@ -1,5 +1,6 @@
 /** Filters of a list. They are part of the page's address, under the names that the API has for them. */
 
+import { useEffect, useState } from "preact/hooks";
 import { quoteWord } from "../../../shared/plan-options.ts";
 import { address, go } from "../app/router.ts";
 
@@ -50,17 +51,33 @@ export function Filters({ filters }: { readonly filters: readonly Filter[] }) {
               ))}
             </select>
           ) : (
-            <input
-              id={`filter-${key}`}
-              key={readFilter(key)}
-              defaultValue={readFilter(key)}
-              placeholder={example}
-              maxLength={200}
-              onChange={(event) => change(key, event.currentTarget.value.trim())}
-            />
+            <TextFilter name={key} example={example} change={(value) => change(key, value)} />
           )}
         </label>
       ))}
     </div>
+  );
+}
+
+interface TextFilterProps {
+  readonly name: string;
+  readonly example: string;
+  readonly change: (value: string) => void;
+}
+
+/** What is typed takes effect on Enter, or when the field is left. */
+function TextFilter({ name, example, change }: TextFilterProps) {
+  const applied = readFilter(name);
+  const [typed, setTyped] = useState(applied);
+  useEffect(() => setTyped(applied), [applied]);
+  return (
+    <input
+      id={`filter-${name}`}
+      value={typed}
+      placeholder={example}
+      maxLength={200}
+      onInput={(event) => setTyped(event.currentTarget.value)}
+      onChange={(event) => change(event.currentTarget.value.trim())}
+    />
   );
 }

@@ -4,7 +4,7 @@ import { DURATION_FIX, formatDuration } from "../../../shared/duration-text.ts";
 import { OPTION_ROWS, type OptionName, type OptionValues } from "../../../shared/plan-options.ts";
 import { TASK_OPTIONS } from "../../../shared/tasks.ts";
 import { isHonoured } from "../../../shared/verbs.ts";
-import { useRead } from "../app/use-read.ts";
+import { useReadPart } from "../app/use-read.ts";
 import { encoded } from "../live/api.ts";
 import type { TaskList } from "../messages.ts";
 import type { KnownNames } from "./known-names.ts";
@@ -35,7 +35,10 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
     change(isHostVerb(verb) ? { ...typed, hosts: options.hosts } : typed);
   };
   const only = clusters.length === 1 ? clusters.join() : "";
-  const listed = useRead<TaskList>(isHonoured("before", verb) ? `/v1/tasks?cluster=${encoded(only)}` : null).value;
+  const listed = useReadPart<TaskList>(
+    "the tasks",
+    isHonoured("before", verb) ? `/v1/tasks?cluster=${encoded(only)}` : null,
+  );
   const tasks = (listed?.tasks ?? []).filter(({ cluster }) => known.clusters.includes(cluster));
   const offered = tasks.filter(({ nodes }) => nodes.some((node) => node.offered === "yes"));
   const undoable = tasks.flatMap(({ hasUndo, nodes }) => (hasUndo ? nodes.flatMap(({ job }) => job || []) : []));

@@ -10,6 +10,7 @@ import {
   listTurns,
   nameWithoutNode,
   SOAK_ACTION,
+  splitWarnings,
   type Turn,
 } from "../../../shared/plan-text.ts";
 import { formatArgv, formatCount } from "../../../shared/text.ts";
@@ -39,7 +40,7 @@ export function PlanView({ made, refusals }: PlanViewProps) {
   if (!("plans" in made))
     return (
       <>
-        <PlanSummary plan={made} />
+        <PlanSummary plan={made} hasEstimate />
         {isRefused(made) && refusals(made)}
         <PlanTable plan={made} />
       </>
@@ -49,7 +50,7 @@ export function PlanView({ made, refusals }: PlanViewProps) {
   const showPlan = (plan: Plan) => (
     <section key={plan.cluster} aria-label={`Plan of ${plan.cluster}`}>
       <h2>{plan.cluster}</h2>
-      <PlanSummary plan={plan} />
+      <PlanSummary plan={plan} hasEstimate={!made.estimate} />
       {isRefused(plan) && refusals(plan)}
       <details class="options">
         <summary>Commands and checks in {plan.cluster}</summary>
@@ -130,22 +131,34 @@ function PlannedSteps({ steps }: Pick<OrderPlan, "steps">) {
 }
 
 /** The top of a plan: how long it takes, what users will lose, and which agents answered. */
-function PlanSummary({ plan }: { readonly plan: Plan }) {
+function PlanSummary({ plan, hasEstimate }: { readonly plan: Plan; readonly hasEstimate: boolean }) {
   const { title, nodes, usual, warnings, rollCall, notes, bindings, madeMs } = plan;
   const hosts = new Set(nodes.map(({ host }) => host)).size;
-  const usually = usual ? ` · earlier runs ${between(usual.lowMs, usual.highMs)}, last time ${took(usual.lastMs)}` : "";
+  const { shown, unchecked } = splitWarnings(warnings);
+  const usually =
+    usual && hasEstimate
+      ? ` · earlier runs ${between(usual.lowMs, usual.highMs)}, last time ${took(usual.lastMs)}`
+      : "";
   return (
     <>
       <p class="about">
         {title} · {formatCount(nodes.length, "node")} on {formatCount(hosts, "host")} · checked at {timeOfDay(madeMs)}
         {usually}
       </p>
-      <TimeToBook made={plan} />
-      {warnings.map((text) => (
+      {hasEstimate && <TimeToBook made={plan} />}
+      {shown.map((text) => (
         <p key={text} class="note warn">
           {text}
         </p>
       ))}
+      {unchecked.length > 0 && (
+        <details class="note warn">
+          <summary>{formatCount(unchecked.length, "check")} could not be made</summary>
+          {unchecked.map((text) => (
+            <p key={text}>{text}</p>
+          ))}
+        </details>
+      )}
       <dl class="facts">
         <div>
           <dt>Roll call</dt>

@@ -1,56 +1,56 @@
 /** Starts the plan on the screen after the operator types the cluster's name, or asks for approval if the cluster needs it. */
 
-import { useSignal } from "@preact/signals";
+import { type Signal, useSignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { formatChange } from "../../../shared/advice/format-request.ts";
 import { capitalize, quoteForShell } from "../../../shared/text.ts";
 import { RehearsalNote } from "../app/rehearsal.tsx";
 import { go, to } from "../app/router.ts";
-import { ApiError, encoded, type Problem, read, send } from "../live/api.ts";
+import { encoded, type Problem, problemOf, read, send, start } from "../live/api.ts";
 import { renewSession } from "../live/session.ts";
 import type { Approval, FollowUp, Order, OrderPlan, Plan, Run } from "../messages.ts";
 import { Command, ProblemNote } from "../parts/page-parts.tsx";
 import { isJobId } from "../run/ask-button.tsx";
 import { addressRequest, isJob, namePower, nameSubjects, type PlanRequest } from "./plan-options.ts";
 import { listPlans } from "./plan-view.tsx";
+import { RefusalList } from "./refusals.tsx";
 
 interface StartFormProps {
   readonly plan: Plan | OrderPlan;
   readonly request: PlanRequest;
   /** The options on the screen are not those of the plan. */
   readonly isEdited: boolean;
-  /** The cluster is not as it was planned any more. */
-  readonly changed: () => void;
+  readonly draft: StartDraft;
+  /** Called when the controller says that the plan no longer holds. */
+  readonly changed: (problem: Problem) => void;
 }
 
-export function StartForm({ plan, request, isEdited, changed }: StartFormProps) {
+/** What the page keeps while a new plan replaces the form. The confirmation is not kept, because it is for one plan. */
+interface StartDraft {
+  readonly reason: Signal<string>;
+  readonly ticket: Signal<string>;
+  /** With the plan's id, it makes the key by which a repeated start finds the first one. */
+  readonly keyPrefix: string;
+}
+
+export const useStartDraft = (): StartDraft => ({
+  reason: useSignal(""),
+  ticket: useSignal(""),
+  keyPrefix: useMemo(randomKey, []),
+});
+
+export function StartForm({ plan, request, isEdited, draft, changed }: StartFormProps) {
   const { id, needsApproval } = plan;
   const { verb, clusters, options } = request;
-  const subjects = nameSubjects(request);
-  const subject =
-    subjects.length === 1
-      ? subjects[0]
-      : clusters.length === 0
-        ? `${subjects.length} hosts`
-        : `${listPlans(plan).length} clusters`;
-  const confirmation = options.powerOff
-    ? `power off ${subject}`
-    : subjects.length === 1
-      ? subject
-      : `${verb} ${subject}`;
-  const does = options.powerOff
-    ? "Stop and power off"
-    : options.powerOn
-      ? "Power on and start"
-      : `${capitalize(verb)} ${subject}`;
+  const { confirmation, does } = nameStart(request, plan);
   const overridden = ["window", "ticket"].filter((rule) => options.overrides.includes(rule));
   const needsReason = overridden.length > 0;
-  const [typed, reason, ticket] = [useSignal(""), useSignal(""), useSignal("")];
+  const { reason, ticket, keyPrefix } = draft;
+  const typed = useSignal("");
   const busy = useSignal(false);
   const problem = useSignal<Problem | null>(null);
-  // A request that is sent again, because its answer was lost, starts nothing twice.
-  const key = useMemo(randomKey, [id]);
-  const start = async (event: SubmitEvent) => {
+  const key = `${keyPrefix}-${id}`;
+  const submit = async (event: SubmitEvent) => {
     event.preventDefault();
     busy.value = true;
     problem.value = null;
@@ -59,26 +59,26 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
       const [path, asked] = addressRequest(request, "runs");
       const body = { ...asked, plan: id, reason: reason.value, ticket: ticket.value };
       if (needsApproval) {
-        const approval = await send<Approval>(
+        const approval = await start<Approval>(
           "/v1/approvals",
           isJob(request) ? body : { cluster: clusters[0], ...body },
+          key,
         );
         return go(to("approvals", approval.id));
       }
-      const run = await send<Run | Order>(path, body, { "idempotency-key": key });
+      const run = await start<Run | Order>(path, body, key);
       go(to("runs", run.id));
     } catch (error) {
-      if (!(error instanceof ApiError)) throw error;
-      problem.value = error.problem;
-      if (["plan-changed", "approval-needed"].includes(error.problem.code)) changed();
-      if (error.problem.status === 421) await renewSession();
+      problem.value = problemOf(error);
+      if (needsNewPlan(problem.value)) changed(problem.value);
+      if (problem.value.status === 421) await renewSession();
     } finally {
       busy.value = false;
     }
   };
   const also = `${reason.value === "" ? "" : ` --reason ${quoteForShell(reason.value)}`}${ticket.value === "" ? "" : ` --ticket ${quoteForShell(ticket.value)}`}`;
   return (
-    <form class="start" onSubmit={start}>
+    <form class="start" onSubmit={submit}>
       <h2>{needsApproval ? `Ask to ${namePower(options) || verb}` : does}</h2>
       {needsApproval && (
         <p>
@@ -120,13 +120,31 @@ export function StartForm({ plan, request, isEdited, changed }: StartFormProps) 
       <RehearsalNote />
       {isEdited && <p class="note warn">The options have changed. Press “Plan with these” first.</p>}
       {problem.value && <ProblemNote problem={problem.value} />}
+      {problem.value?.refused && <RefusalList refused={problem.value.refused} />}
       <button type="submit" class="main" disabled={busy.value || isEdited || typed.value !== confirmation}>
-        {busy.value ? "Checking once more …" : needsApproval ? "Ask for approval" : does}
+        {busy.value ? "Checking every node again …" : needsApproval ? "Ask for approval" : does}
       </button>
       <Command text={`${formatChange(request)} --plan ${id}${also}`} />
     </form>
   );
 }
+
+/** Returns what a person must type, and the label of the button. */
+function nameStart(request: PlanRequest, plan: Plan | OrderPlan): { confirmation: string; does: string } {
+  const { verb, clusters, options } = request;
+  const [first = "", ...others] = nameSubjects(request);
+  const several = clusters.length === 0 ? `${others.length + 1} hosts` : `${listPlans(plan).length} clusters`;
+  const subject = others.length === 0 ? first : several;
+  if (options.powerOff) return { confirmation: `power off ${subject}`, does: "Stop and power off" };
+  return {
+    confirmation: others.length === 0 ? subject : `${verb} ${subject}`,
+    does: options.powerOn ? "Power on and start" : `${capitalize(verb)} ${subject}`,
+  };
+}
+
+/** No plan shows that a ticket is refused, so that refusal stays in the form, where the ticket can be corrected. */
+const needsNewPlan = ({ code, refused = [] }: Problem): boolean =>
+  ["plan-changed", "approval-needed"].includes(code) || refused.some(({ rule }) => rule !== "ticket");
 
 const ABORT_CHECKS = 10;
 const ABORT_CHECK_MS = 500;
@@ -135,7 +153,7 @@ const ABORT_CHECK_MS = 500;
 async function abortJob(jobId: string, reason: string): Promise<void> {
   const listOpen = async (): Promise<string[]> => (await read<FollowUp>(`/v1/runs/${encoded(jobId)}/undo`)).open;
   for (const id of await listOpen())
-    await send(`/v1/${isJobId(id) ? "orders" : "runs"}/${encoded(id)}/abort`, { reason });
+    await send("change", `/v1/${isJobId(id) ? "orders" : "runs"}/${encoded(id)}/abort`, { reason });
   for (let checks = 0; checks < ABORT_CHECKS && (await listOpen()).length > 0; checks += 1)
     await new Promise((resolve) => setTimeout(resolve, ABORT_CHECK_MS));
 }

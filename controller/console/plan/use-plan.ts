@@ -1,7 +1,7 @@
 /** Has the controller plan something, again whenever the request changes. This changes nothing at the cluster. */
 import { useEffect, useState } from "preact/hooks";
 import type { Reading } from "../app/use-read.ts";
-import { ApiError, send } from "../live/api.ts";
+import { problemOf, send } from "../live/api.ts";
 import { renewSession, session } from "../live/session.ts";
 
 /** `again`: another number has the same planned once more. */
@@ -13,12 +13,13 @@ export function usePlan<T>(path: string, request: object, again: number): Readin
   useEffect(() => {
     let here = true;
     set(NOTHING);
-    send<T>(path, JSON.parse(body)).then(
+    send<T>("plan", path, JSON.parse(body)).then(
       (value) => here && set({ value, problem: null }),
       (error) => {
-        if (!here || !(error instanceof ApiError)) return;
-        set({ value: null, problem: error.problem });
-        if (error.problem.status === 421) void renewSession();
+        if (!here) return;
+        const problem = problemOf(error);
+        set({ value: null, problem });
+        if (problem.status === 421) void renewSession();
       },
     );
     return () => {

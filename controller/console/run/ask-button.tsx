@@ -25,14 +25,14 @@ interface Ask extends AskTarget {
 }
 
 function askRun({ does, run, accept, node, host }: Ask, reason: string): Promise<unknown> {
-  if (does === "host-dead") return send(`/v1/hosts/${encoded(host ?? "")}/dead`, { reason });
+  if (does === "host-dead") return send("change", `/v1/hosts/${encoded(host ?? "")}/dead`, { reason });
   if (does === "undo") return planUndo(run);
-  if (isJobId(run)) return send(`/v1/orders/${run}/${does}`, { reason, cluster: node });
+  if (isJobId(run)) return send("change", `/v1/orders/${run}/${does}`, { reason, cluster: node });
   const path = `/v1/runs/${encoded(run)}/${does}`;
-  if (does === "resume") return send(path, { accept: accept ?? [] });
-  if (does === "retry") return send(path, { node });
-  if (does === "skip") return send(path, { node, reason });
-  return send(path, { reason });
+  if (does === "resume") return send("change", path, { accept: accept ?? [] });
+  if (does === "retry") return send("change", path, { node });
+  if (does === "skip") return send("change", path, { node, reason });
+  return send("change", path, { reason });
 }
 
 /** Shows the plan of its undo. The run is aborted only when that plan is started. */

@@ -40,6 +40,7 @@ export function Paused({ target, pause, meanwhile }: PausedProps) {
           After your go-ahead, Muster runs on <strong>{host}</strong>: <code>{line}</code>
         </p>
       ))}
+      {pause.ongoingRisk && <p class="note warn">Whatever you choose, {pause.ongoingRisk}.</p>}
       {pause.roles && <RolesTable roles={pause.roles} />}
       <div class="choose">
         <h2>

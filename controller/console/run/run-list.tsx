@@ -4,7 +4,7 @@ import { took } from "../../../shared/duration-text.ts";
 import { formatCount, omitState } from "../../../shared/text.ts";
 import { nameResult } from "../../../shared/wire/shown-states.ts";
 import { to } from "../app/router.ts";
-import { useRead } from "../app/use-read.ts";
+import { useReadPart } from "../app/use-read.ts";
 import { encoded } from "../live/api.ts";
 import type { RunInfo, Runs } from "../messages.ts";
 import { StepProgress } from "../parts/page-parts.tsx";
@@ -78,7 +78,7 @@ const AGAIN_MS = 3_000;
 
 /** Also those that wait for a window, and so have no run. */
 export function OpenJobs({ cluster = "" }: { readonly cluster?: string }) {
-  const { value } = useRead<Runs>(`/v1/orders?open=true&cluster=${encoded(cluster)}`, AGAIN_MS);
+  const value = useReadPart<Runs>("the open jobs", `/v1/orders?open=true&cluster=${encoded(cluster)}`, AGAIN_MS);
   if (!value?.runs.length) return null;
   return (
     <section aria-label="Open jobs">

@@ -68,11 +68,11 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: 2 
     await page.getByText("Paused for").waitFor();
 
     await scene.stage.controller.kill();
-    await page.getByText("nothing heard for").waitFor();
+    await page.getByText("no update for").waitFor();
     const resumed = page.waitForRequest((request) => Number(request.headers()["last-event-id"]) > 0);
     await scene.stage.restartController();
     await resumed;
-    await page.getByText("nothing heard for").waitFor({ state: "detached" });
+    await page.getByText("no update for").waitFor({ state: "detached" });
 
     // The new controller answers reads at once, and refuses requests until the old lease has run out.
     const hasEvent = (type: string) => async () => (await scene.events("bi-pair.1")).some((one) => one.type === type);
