@@ -22,7 +22,11 @@ test("a start that lacks a voter pauses early, names Consul, and continues after
   await using scene = await scenario({ text: PAIR, leader: "e1", start: "stopped", faults, speed: 25 });
   await scene.begin("start", { leader: "e2" });
   const { pause } = await scene.settled("stay");
-  expect(pause).toMatchObject({ rule: "stalled", node: "e2", reason: expect.stringContaining("run Consul alone") });
+  expect(pause).toMatchObject({
+    rule: "stalled",
+    node: "e2",
+    reason: expect.stringContaining("Run only Consul there"),
+  });
   expect(await scene.begun()).toEqual(starts("c1", "e2"));
   await scene.fault("*:consul-drops-voters", false);
   await scene.resume();

@@ -60,7 +60,7 @@ const OF_ANY_PRODUCT: readonly Reader[] = [
 
 const OF_ATSCALE: readonly Reader[] = [
   [
-    /^the same sum on every host$/,
+    /^the same checksum on every host$/,
     ({ output, notes }) => {
       const sum = output.split(" ")[0] ?? "";
       notes.set("sum", notes.get("sum") ?? [sum]);

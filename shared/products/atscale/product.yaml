@@ -18,39 +18,69 @@ roles:
   spare: { title: Spare, why: "runs AtScale, but the Orchestrator has assigned it no role" }
 
 options:
-  root: { type: path, default: /opt/atscale, why: "install root; older releases use /usr/local/atscale" }
-  user: { type: user, default: atscale, decidedBy: host, why: "as root the scripts leave files that it cannot use" }
-  designCenterPort: { type: port, default: 10500, why: "Design Center and its API" }
+  root:
+    type: path
+    default: /opt/atscale
+    why: "the folder in which AtScale is installed; older releases use /usr/local/atscale"
+  user:
+    type: user
+    default: atscale
+    decidedBy: host
+    why: "the account that runs AtScale and its scripts. Run as root, they would leave files that this account cannot use"
+  designCenterPort: { type: port, default: 10500, why: "the port of Design Center and its API" }
   enginePort: { type: port, default: 10502, why: "the engine's HTTP port, which answers /ping" }
-  authenticationPort: { type: port, default: 10503, why: "the authentication service, which answers /health" }
-  scheme: { type: choice, of: [http, https], default: http, why: "https where atscale.yaml enables TLS" }
-  tlsCa: { why: "CA of the engine's certificate; not set: the system's" }
-  postgresPort: { type: port, default: 10520, why: "Postgres under Patroni" }
+  authenticationPort:
+    type: port
+    default: 10503
+    why: "the port of the authentication service, which answers /health"
+  scheme:
+    type: choice
+    of: [http, https]
+    default: http
+    why: "the protocol of AtScale's HTTP ports; https if atscale.yaml enables TLS"
+  tlsCa: { why: "the CA file that verifies the engine's certificate; if not set, the system's CAs are used" }
+  postgresPort: { type: port, default: 10520, why: "the port of AtScale's Postgres, which Patroni manages" }
   postgresData:
-    { type: path, default: /opt/atscale/data/postgres, why: "read by pg_controldata (not documented by the vendor)" }
+    type: path
+    default: /opt/atscale/data/postgres
+    why: "the data folder of Postgres (not documented by the vendor)"
   pgControldata:
     type: text
     pattern: &under-root "[A-Za-z0-9._][A-Za-z0-9._/+-]*"
     default: current/bin/database/pg_controldata
-    why: "relative to root; shows which copy is the newest (not documented by the vendor)"
+    why: "the path of pg_controldata, relative to `root`. It shows which copy of Postgres is the newest (not documented by the vendor)"
   patronictl:
     type: text
     pattern: *under-root
     default: current/bin/database/patronictl
-    why: "relative to root; only printed in remedies (not documented by the vendor)"
+    why: "the path of patronictl, relative to `root`. Muster only prints it in the commands that it suggests (not documented by the vendor)"
   patroniConfig:
     type: text
     pattern: *under-root
     default: conf/patroni.yml
-    why: "relative to root; the file that postgres_nodes passes to patronictl (not documented by the vendor)"
-  postgresSocket: { type: path, default: /tmp, why: "folder of Postgres's socket (not documented by the vendor)" }
+    why: "the configuration file that postgres_nodes passes to patronictl, relative to `root` (not documented by the vendor)"
+  postgresSocket:
+    type: path
+    default: /tmp
+    why: "the folder of the Unix socket of Postgres (not documented by the vendor)"
   postgresUser:
-    { type: text, pattern: "[A-Za-z0-9_]+", default: postgres, why: "may log in there (not documented by the vendor)" }
-  passwordFile: { type: path, default: "", decidedBy: host, why: "holds its password, if the socket requires one" }
+    type: text
+    pattern: "[A-Za-z0-9_]+"
+    default: postgres
+    why: "the Postgres user as which Muster logs in at that socket, to check replication (not documented by the vendor)"
+  passwordFile:
+    type: path
+    default: ""
+    decidedBy: host
+    why: "the file with the password of `postgresUser`, if the socket requires one"
   electionWithin:
-    { type: duration, default: 2m, why: "how long Patroni may take to elect a leader; more than its ttl and loop_wait" }
+    type: duration
+    default: 2m
+    why: "how long Patroni may take to elect a leader; must be longer than its ttl and loop_wait"
   lagLimitMb:
-    { type: number, default: 16, why: "one WAL segment; a copy further behind is stale (not documented by the vendor)" }
+    type: number
+    default: 16
+    why: "how many MB a replica may lag and still count as caught up; the default is one WAL segment (not documented by the vendor)"
   keyServices:
     type: names-by-role
     default:
@@ -61,24 +91,26 @@ options:
       virtualization-supervisor: [virtualization_supervisor]
       virtualization-worker: [virtualization_worker]
       virtualization-listener: [virtualization_listener]
-    why: "without these the role does not work, whatever else runs (not documented by the vendor)"
+    why: "for each role, the services that must be RUNNING for a node with that role to count as up (not documented by the vendor)"
   startApart:
     type: flag
     default: false
     perRun: true
-    why: "start query engines one after the other: slower, and each is back in the load balancer before the next one starts"
+    why: "start the query engines one at a time. That is slower, but each is back in the load balancer before the next one starts"
   leaderless:
     type: flag
     default: false
     perRun: true
-    why: "stop nodes that still run while no Postgres takes writes, so that the newest copy can start first"
+    why: "allow a stop while Postgres has no leader and no copy takes writes, so that the newest copy can then start first"
   balancer:
-    { type: flag, default: false, why: "take query engines out of the site's load balancer from stop until /ping" }
+    type: flag
+    default: false
+    why: "take each query engine out of your load balancer before its stop, and put it back once it answers /ping"
   balancerProgram:
     type: path
     default: /usr/local/bin/muster-lb
     decidedBy: host
-    why: 'the site''s own program on each query engine: drain NODE, undrain NODE, and status NODE that prints {"state":"in"} or {"state":"out"}'
+    why: 'your own program on each query engine that controls the load balancer. Muster calls it with drain NODE, undrain NODE and status NODE; status must print {"state":"in"} or {"state":"out"}'
 
 endpoints:
   scripts: { user: "{user}", login: true }
@@ -262,7 +294,7 @@ values:
     @running.exists(s, s.name == "database") && ports.ports.exists(p, p.port == option.postgresPort && p.state == "closed") &&
     !processes.processes.exists(p, p.name in ["postgres", "postmaster"] || p.name.startsWith("pg"))
   patronictl: 'option.root + "/" + option.patronictl + " -c " + option.root + "/" + option.patroniConfig'
-  noRoleShown: unknown("supervisord does not answer, and only a started node shows its services")
+  noRoleShown: unknown("supervisord does not answer, so the node's services cannot be listed")
   hasKeyServices: node.roles.all(r, !(r in option.keyServices) || option.keyServices[r].all(n, services.services.exists(s, s.name == n)))
   configuredHosts: hosts.text.split("\n").filter(name, name != "")
   hasEngine: services.services.exists(s, s.name == "engine")
@@ -296,7 +328,7 @@ values:
         then:
           let:
             remedy: >-
-              " on that host shows the clients. Stop one that is no member of this cluster, such as a logical subscriber; let a member catch up."
+              " on that host shows the clients. Stop any that is not a member of this cluster, such as a logical subscriber; let a member catch up."
           is: '@waits + "the client of each walsender has confirmed all WAL: ps -fp " + @senders + @remedy + @noKill'
     otherwise: '""'
 
@@ -304,7 +336,10 @@ values:
 byHand:
   hosts: { what: the hosts, is: 'declared.map(n, n.member != null ? n.member : n.host).join(", ")' }
   keyNames:
-    { what: its key services, is: 'size(@keyNames) == 0 ? "no engine, database or coordinator" : @keyNames.join(", ")' }
+    {
+      what: the services of its roles,
+      is: 'size(@keyNames) == 0 ? "no engine, database or coordinator" : @keyNames.join(", ")',
+    }
   services:
     what: the services that ran before the stop
     is:
@@ -356,10 +391,10 @@ conditions:
       "/log on that host, then resume. Leave the host on, and do not use kill -9 on supervisord, Patroni or Postgres"
 
   stopping:
-    says: some service is stopping
+    says: a service is stopping
     all: [{ that: '@shutsDown || services.supervisor == "up" && size(@stoppingNames) > 0 || @postgresIsEnding' }]
     progress: >-
-      @shutsDown ? "its supervisor is stopping the services" : @postgresIsEnding ? "Postgres is shutting down" :
+      @shutsDown ? "supervisord is stopping the services" : @postgresIsEnding ? "Postgres is shutting down" :
       @stoppingNames.join(", ") + (size(@stoppingNames) == 1 ? " is" : " are") + " stopping"
     lastError:
       let:
@@ -375,7 +410,7 @@ conditions:
       otherwise: >-
         @wait + "If a service never ends, kill only its own process, which loses the work that it was doing. Do not kill supervisord, Patroni or Postgres"
   starting:
-    says: some service is starting or settling
+    says: a service is starting, or has run for less than 60 s
     all:
       [
         {
@@ -407,7 +442,7 @@ conditions:
           node.roles.all(r, !(r in option.keyServices) ||
           option.keyServices[r].all(n, services.services.exists(s, s.name == n && s.state == "RUNNING")))
         else: >-
-          "a key service is not RUNNING" + (@isSpare && size(@running) > 0 && node.roles[0].startsWith("virtual")
+          "a service that its role needs is not RUNNING" + (@isSpare && size(@running) > 0 && node.roles[0].startsWith("virtual")
           ? " (if the Orchestrator has assigned it no role, declare it with roles: [spare])" : "")
       - that: "@running.all(s, uptimeSeconds(s.detail) >= 60)"
         says: '"stable for 60 s"'
@@ -444,7 +479,7 @@ conditions:
             unknown("the authentication service gives an unrecognised answer to /health (HTTP " + string(authentication.status) + ")")
         on: [engine]
         unknown: report
-        says: '"authentication good"'
+        says: '"authentication OK"'
         else: >-
           "the authentication service " +
           (@authenticationStatus == "bad" ? "reports the status bad" : "answers /health with HTTP " + string(authentication.status))
@@ -474,7 +509,7 @@ conditions:
                 - { when: 'row.role == "leader" || !(row.state in ["running", "streaming"])', then: '""' }
                 - { when: "!@onLeadersTimeline", then: '", but not on the timeline of a leader"' }
               otherwise: '", but its lag is not within " + string(option.lagLimitMb) + " MB"'
-          is: '"Postgres is " + row.role + " " + row.state + @cause'
+          is: '"Postgres is a " + row.role + " (" + row.state + ")" + @cause'
         source: "roles as in postgres_nodes, S1"
       # Where it refuses the login, the listing decides as it did before: a site must not wait for good because Muster may not log in. One that
       # does not answer yet is waited for.
@@ -484,7 +519,7 @@ conditions:
             - when: '!receiver.copy[0].recovery || receiver.copy[0].receiver == "streaming" || row.role == "standby_leader"'
               then: "true"
             - when: receiver.copy[0].receiver == "hidden"
-              then: 'unknown(option.postgresUser + " may not see whether Postgres receives: GRANT pg_monitor TO " + option.postgresUser)'
+              then: 'unknown(option.postgresUser + " lacks the right to see whether Postgres replicates: GRANT pg_monitor TO " + option.postgresUser)'
           otherwise: "false"
         on: [database, engine]
         unknown: pass
@@ -510,7 +545,7 @@ conditions:
         cause: >-
           "Patroni runs, and Postgres does not. If the logs keep saying \"No cluster leader\", Consul may need the vote of a stopped node. "
         remedy: >-
-          "Do not run atscale_start there, because its copy could take the lead: run Consul alone there until every server votes, end it, and resume (muster docs products/atscale)"
+          "Do not run atscale_start on that node, because its Postgres could become the leader. Run only Consul there until every Consul server is a voter, stop it again, and resume (muster docs products/atscale)"
         # The vendor does not say what atscale_start does where the supervisor runs, as it does after a stop that failed halfway.
         stoppedNames: >-
           services.services.filter(s, s.state == "STOPPED" &&
@@ -524,14 +559,14 @@ conditions:
         - { when: "!@unelected", then: '""' }
         - { when: postgres.paused, then: '"Patroni elects no leader in maintenance mode: " + @patronictl + " resume"' }
       otherwise: >-
-        "Patroni does not promote a replica that may lack writes. If no newer copy survives, give them up: " +
+        "Patroni does not promote a replica that may lack writes. If no newer copy survives, accept their loss: " +
         @patronictl + " failover " + postgres.cluster + " --candidate " + row.member + " --force"
 
   answers:
     says: its engine answers
     all: [{ that: ping.status == 200 && ping.body.contains("OK") }]
   takes-writes:
-    says: its Postgres leads
+    says: its Postgres is the leader
     all:
       - that: ports.ports.exists(p, p.port == option.postgresPort && p.state == "open")
       - that: row.role in ["leader", "standby_leader"]
@@ -559,7 +594,7 @@ baseline:
   services: "@running.map(s, s.name)"
   # The ports on which Design Center and the authentication service were healthy.
   design: '@designCenterOk ? option.designCenterPort : unknown("Design Center is not OK")'
-  authentication: '@authenticationStatus == "good" ? option.authenticationPort : unknown("authentication is not good")'
+  authentication: '@authenticationStatus == "good" ? option.authenticationPort : unknown("the authentication service is not OK")'
 
 bindings:
   leader:
@@ -588,7 +623,7 @@ bindings:
       atLeast: controldata.state != "shut down in recovery"
       endsAt: controldata.shutdownEnd # a leader that loses its store shuts down, and runs on as a replica
       says: '"TL " + string(controldata.timeline) + " at " + controldata.location + " (" + controldata.state + ")"'
-      byHand: the same system identifier, and no newer timeline; on the same timeline a state with the word recovery. Otherwise this copy was the last leader, so stop here
+      byHand: the same system identifier, and no newer timeline. On the same timeline, its state must contain the word recovery. Otherwise this copy was the last leader, so do not continue
 
 tolerances:
   failover:
@@ -607,11 +642,11 @@ tolerances:
           then: unknown("with separate database hosts, Muster does not know which hosts vote in Consul")
         - {
             when: '!@running.exists(s, s.name == "service_registry")',
-            then: 'unknown("its service_registry does not run")',
+            then: 'unknown("its service_registry service is not running")',
           }
         - { when: '@aboveMajority > 0 && "engine" in node.roles && postgres.paused', then: "0" }
       otherwise: "@aboveMajority"
-    note: This assumes that each of them votes in Consul, and that no tag forbids a failover.
+    note: This assumes that each of them votes in Consul, and that no Patroni tag forbids a failover.
 
 rules:
   one-role: &of-file
@@ -627,7 +662,7 @@ rules:
     <<: *of-file
     passes: size(node.neighbours) == 0
     says: '"has the same host as " + node.neighbours[0].name + ", but atscale_stop stops a whole host"'
-    passesWhen: they are one node, or each has its own `host`
+    passesWhen: they are declared as one node, or each has its own `host`
   coordinator-engine:
     <<: *of-file
     on: { roles: [coordinator] }
@@ -648,7 +683,7 @@ rules:
     on: { roles: [coordinator], isNot: leader }
     passes: "false"
     says: '"would have to start before the Leader as the coordinator, and after it as a replica"'
-    passesWhen: "you accept that it starts after the Leader. If that is down, first run only Consul on this host (muster docs products/atscale)"
+    passesWhen: "you accept that it starts after the Leader. If the Leader is down, first run only Consul on this host (muster docs products/atscale)"
     source: S7
   # Without Consul there is no listing, so each copy speaks for itself.
   still-leads:
@@ -657,7 +692,7 @@ rules:
     on: { roles: [database, engine] }
     about: every
     passes: ports.ports.exists(p, p.port == option.postgresPort && p.state == "closed") || controldata.state == "in archive recovery"
-    says: '"may take writes: its Postgres listens, and is " + controldata.state'
+    says: '"may still take writes: its Postgres port is open, and pg_controldata shows the state " + controldata.state'
     passesWhen: the stop is planned without the option leaderless
     byHand: { controldata: "the state in archive recovery, unless nothing listens on port {postgresPort}" }
     overridable: false
@@ -691,7 +726,7 @@ rules:
           then: unknown("Patroni runs on another node, but postgres_nodes gave no listing there")
       otherwise: unknown("only a running Patroni shows maintenance mode")
     unknown: warn
-    says: '"would stay without Postgres: Patroni is in maintenance mode, and will not start it"'
+    says: '"would start without its Postgres, which Patroni does not start in maintenance mode"'
     passesWhen: "Patroni is resumed: as {user} on an engine whose services run, {root}/{patronictl} -c {root}/{patroniConfig} resume"
     byHand: { notCovered: "whether Patroni is in maintenance mode, before an engine has started" }
     source: "reference: patroni docs, pause"
@@ -716,14 +751,14 @@ rules:
     unknown: warn
     says: '"conf/atscale.yaml differs"'
     passesWhen: conf/atscale.yaml is the same on every host
-    byHand: the same sum on every host
+    byHand: the same checksum on every host
     source: 'HELP 19128028317719: "must be identical"'
   role-mismatch:
     verbs: [stop, start, restart]
     passes: 'services.supervisor == "down" ? unknown("a stopped node lists no services") : @hasKeyServices'
     unknown: warn
-    says: '"is declared " + node.roles.join(", ") + " and has the services " + services.services.map(s, s.name).join(", ")'
-    passesWhen: it has the key services of its roles
+    says: '"is declared as " + node.roles.join(", ") + ", but has the services " + services.services.map(s, s.name).join(", ")'
+    passesWhen: its roles in the cluster file match the services that it has
     byHand:
       {
         services: &own-services "{keyNames} among its services, unless it is stopped. Write down those that are RUNNING",
@@ -733,9 +768,9 @@ rules:
     verbs: [start, restart]
     passes: size(owned.strangers) == 0
     unknown: warn
-    says: '"has files that are not " + option.user + "\u0027s: " + owned.strangers.map(s, has(s.more) ? string(s.more) + " more" : s.path + " (" + s.owner + ")").join(", ")'
+    says: '"has files that do not belong to " + option.user + ": " + owned.strangers.map(s, has(s.more) ? string(s.more) + " more" : s.path + " (" + s.owner + ")").join(", ")'
     passesWhen: they belong to the service account again (chown), so that it can write them when it starts
-    byHand: nothing. What is listed belongs to another user, chown it to {user} first
+    byHand: nothing. Any file that is listed belongs to another user, so chown it to {user} first
     source: "the scripts run as root leave root-owned files [inferred]"
   data-missing: { on: { roles: [engine, database] }, recheckBefore: start }
   volume-missing: { on: { roles: [engine, database] }, recheckBefore: start }
@@ -760,18 +795,18 @@ checks:
     interrupts: true
     passes: size(@archivers) == 0 || !(archiver.state in ["behind", "failing"])
     says: >-
-      archiver.state == "behind" ? "is behind with its WAL archive, and its shutdown waits for the rest: " + archiver.says :
+      archiver.state == "behind" ? "is behind with archiving its WAL, which delays its shutdown: " + archiver.says :
       "is not archiving its WAL: " + archiver.says + ". A change of leader can leave a gap in the archive"
     passesWhen: the waiting WAL files are archived
 
 health:
   serves:
     - { of: { roles: [engine, query-engine] }, show: answers, enough: 1, else: no engine answers }
-    - { of: { roles: [engine, database] }, show: takes-writes, enough: 1, else: no copy of Postgres leads }
+    - { of: { roles: [engine, database] }, show: takes-writes, enough: 1, else: Postgres has no leader }
   costs:
     coordinator: Without the coordinator's vote in Consul, losing an engine too can leave Postgres without a leader.
-    engine: An engine, its Design Center and its copy of Postgres are missing.
-    database: A copy of Postgres is missing.
+    engine: The cluster runs without this engine, its Design Center and its copy of Postgres.
+    database: The cluster has one copy of Postgres fewer.
     query-engine: The other engines take its queries.
   repair:
     let:
@@ -802,15 +837,15 @@ health:
       remedy: Compare {root}/conf/atscale.yaml on those hosts, and copy the right one to all.
     role-mismatch:
       from: [role-mismatch]
-      cost: The order of a stop would be wrong, so Muster refuses it.
+      cost: The nodes would stop in the wrong order, so Muster refuses a stop.
       remedy: Correct the node's roles in the cluster file, and apply it.
     foreign-files:
       from: [root-owned]
-      cost: AtScale may be unable to write them at its next start.
-      remedy: Give them back to {user} with chown.
+      cost: AtScale may be unable to write these files at its next start.
+      remedy: Make {user} their owner again with chown.
     coordinator-follows:
       from: [coordinator-follows]
-      cost: No safe order of a stop exists, so Muster refuses one, also in a power cut.
+      cost: There is no safe order in which to stop the nodes, so Muster refuses a stop, even in a power cut.
       remedy: "Make it the Leader, as {user}: {root}/{patronictl} -c {root}/{patroniConfig} switchover"
     archive-stuck:
       from: [archiver-ends]
@@ -835,7 +870,7 @@ notes:
     on: { roles: [coordinator] }
     says: >-
       "leader" in node.mayBear && declared.exists(n, n.name != node.name && "engine" in n.roles) ?
-      ["has Postgres too, so it runs alone for a while. If the engines vote in Consul, the run then pauses without a majority"] : []
+      ["also runs Postgres, and will be the only node up for a while. If the engines vote in Consul, the run pauses for lack of a majority"] : []
   others:
     verbs: [stop, restart]
     says: >-
@@ -887,7 +922,7 @@ discover:
       - { when: "!@hasEngine", then: "false" }
       - { when: "@hasDatabase", then: "true" }
       - when: services.services.exists(s, s.name == "modeler")
-        then: 'unknown("it has the services engine and modeler and no database: an engine, if Postgres has hosts of its own")'
+        then: 'unknown("it has the services engine and modeler but no database, so it is an engine only if Postgres runs on separate hosts")'
     otherwise: "false"
   query-engine: 'services.supervisor != "up" ? @noRoleShown : @hasEngine && !services.services.exists(s, s.name in ["database", "modeler"])'
   database: 'services.supervisor != "up" ? @noRoleShown : @hasDatabase && !@hasEngine'
@@ -905,7 +940,7 @@ discovery:
     - for: password
       probe: receiver
       when: "@hasDatabase && @needed"
-      says: The option postgresUser names that user of its Postgres
+      says: This is the password of the Postgres user that the option postgresUser names
       file: '"/etc/muster/atscale.password"'
 
 risks:
@@ -942,7 +977,7 @@ risks:
 shortcuts:
   no-catch-up:
     overrides: [replica-lag]
-    cost: "a Replica that lags is stopped as it is, so only the Leader's disk has the last writes"
+    cost: "a lagging Replica is stopped before it has caught up, so only the Leader's disk has the last writes"
 
 # The vendor documents no unit. Sites write their own, an init script or a cron job that runs atscale_start [inferred].
 boot: { units: [], risk: "an older copy may start first, and the others would replace their data with it" }
@@ -956,7 +991,7 @@ procedures:
         do: stop
         before: drain
         within: 10m
-        why: "queries are refused first, one engine at a time"
+        why: "query engines stop first, one at a time, so that no new queries arrive"
         source: S3
       - phase: Virtualization listener
         on: { roles: [virtualization-listener] }
@@ -968,13 +1003,13 @@ procedures:
         on: { roles: [virtualization-worker, spare] }
         do: stop
         within: 10m
-        why: "no listener sends them work"
+        why: "the listener has stopped, so the workers get no more work"
         source: "AtScale docs, Provisioning Nodes [inferred]"
       - phase: Virtualization supervisor
         on: { roles: [virtualization-supervisor] }
         do: stop
         within: 10m
-        why: "its workers have stopped"
+        why: "the supervisor stops after its workers"
         source: "AtScale docs, Provisioning Nodes [inferred]"
       - phase: Engine replicas
         on: { roles: [engine], isNot: leader }
@@ -1019,7 +1054,7 @@ procedures:
         on: { roles: [database], isNot: leader }
         do: start
         within: 15m
-        why: "on separate database hosts too, the replicas stop before the leader"
+        why: "on separate database hosts too, the replicas start after the leader"
         source: "restart order [inferred]"
       - phase: Engine replicas
         on: { roles: [engine], isNot: leader }
@@ -1031,20 +1066,20 @@ procedures:
         on: { roles: [virtualization-supervisor] }
         do: start
         within: 10m
-        why: "the Orchestrator on the engines assigns this role, so they start first"
+        why: "the Orchestrator on the engines assigns this role, so the engines start first"
         source: "AtScale docs, Provisioning Nodes [inferred]"
       - phase: Virtualization workers
         on: { roles: [virtualization-worker, spare] }
         do: start
         mode: parallel
         within: 10m
-        why: "their supervisor is up"
+        why: "the workers start after their supervisor"
         source: "AtScale docs, Provisioning Nodes [inferred]"
       - phase: Virtualization listener
         on: { roles: [virtualization-listener] }
         do: start
         within: 10m
-        why: "it needs a supervisor and a worker"
+        why: "the listener needs a running supervisor and a worker"
         source: "AtScale docs, Provisioning Nodes [inferred]"
       - phase: Query engines
         on: { roles: [query-engine] }

@@ -15,7 +15,7 @@ beforeEach(() => restore(hosts), 10 * MINUTE);
 
 test("a cluster is not up while an authentication service says that it is bad", { timeout: 10 * MINUTE }, async () => {
   await until("the cluster is up", 3 * MINUTE, async () => (await clusterSeen(hosts))?.state === "up");
-  expect(await readStatus()).toContain("Design Center OK, authentication good");
+  expect(await readStatus()).toContain("Design Center OK, authentication OK");
   await hosts.run("at-eng2", ["touch", FAULT]);
   try {
     await until("the status names it", MINUTE, async () => (await readStatus()).includes("reports the status bad"));

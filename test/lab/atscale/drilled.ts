@@ -15,7 +15,7 @@ export const atscale: Drilled = {
     await hosts.run("at-qe2", ["pkill", "-KILL", "-u", "atscale"]);
   },
   followAdvice: async (hosts, reason) => {
-    if (!reason.includes("run Consul alone")) return;
+    if (!reason.includes("Run only Consul there")) return;
     for (const engine of ENGINES)
       if ((await hosts.exec(engine, ["pgrep", "-x", "consul"])).exitCode !== 0) await lendVote(hosts, engine);
   },

@@ -34,7 +34,7 @@ test("after a blackout that cost Consul a voter, the advice brings back every ro
   expect(pause).toMatchObject({
     rule: "stalled",
     node: "at-eng1",
-    reason: expect.stringContaining("run Consul alone"),
+    reason: expect.stringContaining("Run only Consul there"),
   });
   await lendVote(hosts, "at-eng2");
   await expectDone(hosts, ADMIN, `resume ${CLUSTER}`);

@@ -85,7 +85,7 @@ test.each([
     let said = await runMuster(`start ${CLUSTER} --yes ${advice} --override data-missing:at-eng1`, 0, 5);
     expect(said).toContain("The last writes are lost");
     // Whether Consul took the replica's vote away before the leader stopped is a matter of seconds.
-    if (said.includes("run Consul alone")) {
+    if (said.includes("Run only Consul there")) {
       await lendVote(hosts, "at-eng1");
       await runMuster(`resume ${CLUSTER}`, 0);
       said = await runMuster(`watch ${CLUSTER}`, 0, 5);

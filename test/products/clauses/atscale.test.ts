@@ -33,9 +33,13 @@ await testCases("atscale", atscaleScene(), {
   "conditions.up": [
     ["e1", {}, "yes"],
     ["e2", {}, "yes"],
-    ["q1", { services: STOPPED.services }, "no: supervisord does not answer; a key service is not RUNNING"],
+    [
+      "q1",
+      { services: STOPPED.services },
+      "no: supervisord does not answer; a service that its role needs is not RUNNING",
+    ],
     ["e1", withServices(service("agent", "EXITED")), "no: agent EXITED"],
-    ["e1", { services: { services: [service("agent")] } }, "no: a key service is not RUNNING"],
+    ["e1", { services: { services: [service("agent")] } }, "no: a service that its role needs is not RUNNING"],
     ["e1", withServices(service("engine", "RUNNING", "pid 7, uptime 0:00:59")), "no: newest service up 59 s of 60 s"],
     ["q1", { ping: { status: 503, body: "" } }, "no: no OK from /ping"],
     ["e1", { "design-center": { status: 503 } }, "no: Design Center answers /ping with HTTP 503"],
@@ -47,8 +51,8 @@ await testCases("atscale", atscaleScene(), {
       { authentication: SILENT, option: { authenticationPort: 10503 }, baseline: { authentication: 10503 } },
       "no: the authentication service does not listen on port 10503",
     ],
-    ["e2", withReplica({ lagMb: 4096 }), "no: Postgres is replica streaming, but its lag is not within 16 MB"],
-    ["e2", withReplica({ timeline: 2 }), "no: Postgres is replica streaming, but not on the timeline of a leader"],
+    ["e2", withReplica({ lagMb: 4096 }), "no: Postgres is a replica (streaming), but its lag is not within 16 MB"],
+    ["e2", withReplica({ timeline: 2 }), "no: Postgres is a replica (streaming), but not on the timeline of a leader"],
     ["e2", { receiver: { copy: { receiver: null } } }, "no: Postgres does not replicate from the leader"],
     [
       "e2",
@@ -104,7 +108,11 @@ await testCases("atscale", atscaleScene(), {
   "rules.still-leads": [
     ["e1", { option: { leaderless: true }, ports: STOPPED.ports }, "yes"],
     ["e2", { option: { leaderless: true }, controldata: { state: "in archive recovery" } }, "yes"],
-    ["e1", { option: { leaderless: true } }, "no: e1 may take writes: its Postgres listens, and is in production"],
+    [
+      "e1",
+      { option: { leaderless: true } },
+      "no: e1 may still take writes: its Postgres port is open, and pg_controldata shows the state in production",
+    ],
   ],
   "rules.paused": [
     ["e1", {}, "yes"],
@@ -116,7 +124,7 @@ await testCases("atscale", atscaleScene(), {
   ],
   "rules.paused-start": [
     ["e2", STOPPED, "yes"],
-    ["e2", { ...STOPPED, peers: { e1: { postgres: { paused: true } } } }, "no: e2 would stay without Postgres"],
+    ["e2", { ...STOPPED, peers: { e1: { postgres: { paused: true } } } }, "no: e2 would start without its Postgres"],
   ],
   "rules.replica-lag": [
     ["e2", {}, "yes"],
@@ -129,14 +137,14 @@ await testCases("atscale", atscaleScene(), {
   ],
   "rules.role-mismatch": [
     ["e1", {}, "yes"],
-    ["e1", { services: { services: [service("agent")] } }, "no: e1 is declared engine and has the services agent"],
+    ["e1", { services: { services: [service("agent")] } }, "no: e1 is declared as engine, but has the services agent"],
   ],
   "rules.root-owned": [
     ["e1", {}, "yes"],
     [
       "e1",
       { owned: { strangers: [{ path: "/opt/atscale/log/a.log", owner: "root" }] } },
-      "no: e1 has files that are not atscale's: /opt/atscale/log/a.log (root)",
+      "no: e1 has files that do not belong to atscale: /opt/atscale/log/a.log (root)",
     ],
   ],
   ...listDataCases("e1", STOPPED, "data-missing"),
@@ -155,7 +163,7 @@ await testCases("atscale", atscaleScene(), {
   ],
   "checks.archive-current": [
     ["e1", archiving("current"), "yes"],
-    ["e1", archiving("behind"), "no: e1 is behind with its WAL archive"],
+    ["e1", archiving("behind"), "no: e1 is behind with archiving its WAL"],
     ["e1", archiving("failing"), "no: e1 is not archiving its WAL: 9 WAL files wait"],
   ],
 });

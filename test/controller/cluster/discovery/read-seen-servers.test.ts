@@ -48,14 +48,14 @@ test("skips a stopped host, and says why the role is unknown if supervisord does
   expect(on("bi-04", stoppedWorld())).toMatchObject({ roles: [], unknown: [] });
   const { roles, says } = on("bi-04", { "bi-04": { services: { supervisor: "down", services: [] } } });
   expect(roles).toEqual([]);
-  expect(says[0]).toMatch(/^unknown whether it is coordinator.*only a started node shows its services/);
+  expect(says[0]).toMatch(/^unknown whether it is coordinator.*the node's services cannot be listed/);
 });
 
 test("an engine without Postgres that has Design Center's modeler could have either role, and so gets none", () => {
   const world = { ...upWorld(), "bi-04": { services: services(service("engine"), service("modeler")) } };
   const { roles, says } = on("bi-04", world);
   expect(roles).toEqual([]);
-  expect(says).toEqual([expect.stringMatching(/^unknown whether it is engine: .*hosts of its own/)]);
+  expect(says).toEqual([expect.stringMatching(/^unknown whether it is engine: .*runs on separate hosts/)]);
 });
 
 test("a host that shows nothing of the product, or that was not probed, is reported as such", () => {
