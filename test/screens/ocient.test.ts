@@ -75,7 +75,7 @@ async function startNight() {
   await scene.fleet.start("start");
   await scene.fleet.pass(45_000);
   await scene.fleet.until(
-    () => /2 needed; a-1: not ready yet/.test(scene.fleet.sentence),
+    () => /2 needed; a-1: no successful start logged yet/.test(scene.fleet.sentence),
     "what the group needs is told",
   );
   return { gathering: running(scene) };

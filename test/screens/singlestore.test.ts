@@ -52,7 +52,7 @@ test("the live start shows all the evidence that it waits for, whatever the word
     /recovered \(all databases pending\)/,
     /log replay \w+_\d+ \d+%.*\d+\/\d+ databases recovered/,
     /snapshot \w+_\d+ \d+%.*then its log.*\d+\/\d+ databases recovered/,
-    /leaf-4.*\? no SQL answer; process up, pid \d+: not recovered \(unknown for \d+ s\)/,
+    /leaf-4.*\? memsqld runs \(pid \d+\) but does not answer SQL, so it does not count as recovered \(unknown for \d+ s\)/,
     /Master aggregator\s+agg-1 .*· waits for phases 2 and 4/,
     /The run usually takes /,
     /"pending" is normal while the master is down/,

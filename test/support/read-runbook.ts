@@ -158,7 +158,7 @@ const OF_OCIENT: readonly Reader[] = [
     ({ exitCode, output }) => exitCode === 0 && readJsonRows(output).every(({ status }) => status === "INTACT"),
   ],
   [
-    /^RUNNING or COMPLETED for each pipeline that the stop has stopped$/,
+    /^RUNNING or COMPLETED for each pipeline that was stopped with the cluster$/,
     ({ output, notes }) =>
       readJsonRows(output).every(
         (row) => !notes.get("pipelines")?.includes(namePipeline(row)) || /RUNNING|COMPLETED/.test(row.status ?? ""),

@@ -22,76 +22,142 @@ servers:
     file: { path: /var/opt/ocient/rolehostd.conf, syntax: yaml, keys: { log: [loggingConfig..appender.logFilePath] } }
 
 options:
-  systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "starts, stops and kills the units" }
-  rolehostdUnit: { type: text, pattern: "[A-Za-z0-9@._-]+", default: rolehostd, why: "the daemon of every node" }
+  systemctl:
+    type: path
+    default: /usr/bin/systemctl
+    decidedBy: host
+    why: "the path of systemctl, with which Muster starts, stops and kills the units"
+  rolehostdUnit:
+    type: text
+    pattern: "[A-Za-z0-9@._-]+"
+    default: rolehostd
+    why: "the systemd unit of rolehostd, the daemon that runs on every node"
   rolehostdProcess:
-    { type: text, pattern: "[A-Za-z0-9._-]+", default: rolehostd, why: "its name in ps, to see how long it has run" }
-  ps: { type: path, default: /usr/bin/ps, decidedBy: host, why: "shows how long a process has run" }
-  dataRoot: { type: path, default: /var/opt/ocient, why: "needs free space; shows whose a container's rolehostd is" }
-  latUnit: { type: text, pattern: "[A-Za-z0-9@._-]+", default: lat, why: "Loading and Transformation; may be absent" }
-  latRoot: { type: path, default: /opt/lat, why: "LAT's Java process runs from it, and may outlive its unit" }
+    type: text
+    pattern: "[A-Za-z0-9._-]+"
+    default: rolehostd
+    why: "the process name of rolehostd, as ps shows it. Muster uses it to find the process and see how long it has run"
+  ps:
+    type: path
+    default: /usr/bin/ps
+    decidedBy: host
+    why: "the path of ps, with which Muster reads how long rolehostd has run"
+  dataRoot:
+    type: path
+    default: /var/opt/ocient
+    why: "Ocient's data folder. Muster checks it for free space, and counts a rolehostd in a container as this node's if it uses this folder"
+  latUnit:
+    type: text
+    pattern: "[A-Za-z0-9@._-]+"
+    default: lat
+    why: "the systemd unit of LAT (Loading and Transformation). A Loader host need not have it"
+  latRoot:
+    type: path
+    default: /opt/lat
+    why: "the folder in which LAT is installed. Muster uses it to find LAT's Java process, which may keep running after its unit has stopped"
   log:
     type: path
     default: /var/opt/ocient/rolehostd.log
     decidedBy: host
     found: 'has(found.rolehostd.settings.log) ? found.rolehostd.settings.log : "/var/opt/ocient/rolehostd.log"'
-    why: "rolehostd's text log; its folder differs between releases (not documented by the vendor)"
+    why: "the path of rolehostd's text log; its folder differs between releases (not documented by the vendor)"
   logOwner:
     type: text
     pattern: "[A-Za-z0-9_.@-]*"
     default: ""
     decidedBy: host
     found: 'found.rolehostd.user == "root" ? "" : found.rolehostd.user'
-    why: "the log must belong to this user, or be readable for everybody; empty: any owner"
+    why: "the owner of rolehostd's log. Muster reads the log only if it belongs to this user or everybody may read it; if not set, any owner is accepted"
   readyText:
     type: text
     pattern: "[^\r\n]+"
     default: "rolehostd successfully started"
-    why: "the last line of a start that went well; the vendor's log page shows it"
+    why: "the text that rolehostd logs at the end of a successful start, as the vendor's page on logs shows it"
   readyLogGrace:
     type: duration
     default: 10m
-    why: "a start that Muster did not make is taken as ready by process and port once it is this old: its ready line may have been rotated away (not documented by the vendor)"
+    why: "how long a rolehostd that Muster did not start must have run to count as ready without `readyText` in its log, which may have been rotated. Its process and port then decide (not documented by the vendor)"
   pyocient:
-    { type: path, default: /usr/local/bin/pyocient, decidedBy: host, why: "where pip puts the vendor's command line" }
+    type: path
+    default: /usr/local/bin/pyocient
+    decidedBy: host
+    why: "the path of pyocient, Ocient's command-line SQL client; the default is where pip installs it"
   pyocientConfig:
-    { type: path, default: /etc/muster/pyocient, decidedBy: host, why: "keeps user and password off its command line" }
+    type: path
+    default: /etc/muster/pyocient
+    decidedBy: host
+    why: "pyocient's configuration file with the user and password, which keeps them off its command line"
   dsnParameters:
     type: text
     pattern: "(&tls=(on|unverified|off))?(&handshake=(gcm|cbc))?"
     default: ""
     decidedBy: host
-    why: "appended to pyocient's address; &tls=on verifies the server, which pyocient does not by default"
-  tlsCa: { type: path, default: "", decidedBy: host, why: "Python's CA with &tls=on (not documented by the vendor)" }
-  database: { type: text, pattern: "[A-Za-z0-9_]+", default: system, why: "in another one, queries may be hidden" }
-  sqlPort: { type: port, default: 4050, why: "SQL nodes listen here" }
-  address: { type: address, port: sqlPort, on: [sql], why: "where pyocient reaches this SQL node" }
+    why: "parameters to append to pyocient's connection string. With &tls=on it verifies the server's certificate, which it does not do by default"
+  tlsCa:
+    type: path
+    default: ""
+    decidedBy: host
+    why: "the CA file with which pyocient verifies the server if `dsnParameters` has &tls=on (not documented by the vendor)"
+  database:
+    type: text
+    pattern: "[A-Za-z0-9_]+"
+    default: system
+    why: "the database to which Muster connects. In any other than system, it may not see all queries"
+  sqlPort: { type: port, default: 4050, why: "the port on which SQL nodes accept connections" }
+  address: { type: address, port: sqlPort, on: [sql], why: "the address at which pyocient reaches this SQL node" }
   seesAll:
-    { type: flag, default: false, why: "you confirm that Muster's user sees all queries and pipelines, as by a role" }
-  statistics: { type: flag, default: true, perRun: true, why: "ask each node for its status over HTTP" }
-  statsPort: { type: port, default: 9090, why: "every node serves its statistics here" }
-  statsAddress: { type: address, port: statsPort, why: "where the agent asks for status and statistics" }
+    type: flag
+    default: false
+    why: "set this to confirm that Muster's database user sees all queries and pipelines, for example if it has those rights through a role"
+  statistics: { type: flag, default: true, perRun: true, why: "read each node's status and statistics over HTTP" }
+  statsPort: { type: port, default: 9090, why: "the HTTP port on which every node serves its status and statistics" }
+  statsAddress:
+    type: address
+    port: statsPort
+    why: "the address at which the agent reads this node's status and statistics"
   parityWidth:
-    { type: number, default: 1, why: "how many Foundation nodes may be down with all data readable (storage space)" }
-  stagger: { type: duration, default: 3s, perRun: true, why: "the vendor staggers starts, for the power circuits" }
+    type: number
+    default: 1
+    why: "the parity width of your storage space: how many Foundation nodes may be down while all data stays readable"
+  stagger:
+    type: duration
+    default: 3s
+    perRun: true
+    why: "the delay between the starts of two nodes. The vendor staggers starts to spare the power circuits"
   drainLimit:
     type: duration
     default: 15m
     perRun: true
-    why: "a graceful stop waits this long for queries to end, then asks (not documented by the vendor)"
+    why: "how long a graceful stop waits for running queries to end before it pauses and asks you (not documented by the vendor)"
   quiesceLimit:
-    { type: duration, default: 2h, why: "the limit of a unit without TimeoutStopSec (not documented by the vendor)" }
+    type: duration
+    default: 2h
+    why: "how long Muster waits for a quiesce if the unit has no TimeoutStopSec (not documented by the vendor)"
   askBefore:
-    { type: duration, default: 5m, why: "ask this long before systemd kills a quiesce (not documented by the vendor)" }
-  onHeld: { type: choice, of: [wait, cancel, kill], default: wait, perRun: true, why: "for queries that block a stop" }
-  graceful: { type: flag, default: false, perRun: true, why: "quiesce each node instead of SIGKILL" }
-  pipelines: { type: flag, default: true, perRun: true, why: "stop data pipelines first; the next start resumes them" }
-  withReboot: { type: flag, default: false, perRun: true, why: "reboot each host while its node is down" }
+    type: duration
+    default: 5m
+    why: "how long before systemd would kill a quiescing node the run pauses and asks you (not documented by the vendor)"
+  onHeld:
+    type: choice
+    of: [wait, cancel, kill]
+    default: wait
+    perRun: true
+    why: "what Muster does with queries that block a stop: wait for them, cancel them or kill them"
+  graceful: { type: flag, default: false, perRun: true, why: "quiesce each node instead of stopping it with SIGKILL" }
+  pipelines:
+    type: flag
+    default: true
+    perRun: true
+    why: "stop the running data pipelines before the nodes; the next start resumes them"
+  withReboot: { type: flag, default: false, perRun: true, why: "in a roll, reboot each host while its node is down" }
   combinedRoles:
     type: flag
     default: false
-    why: "a node may have several of sql, foundation and loader; it starts with its first role and stops with its last (not documented by the vendor)"
-  managed: { type: flag, default: false, why: "the vendor's procedure is not for a fully managed system" }
+    why: "allow a node to have more than one of the roles sql, foundation and loader. It starts with the first of its roles and stops with the last (not documented by the vendor)"
+  managed:
+    type: flag
+    default: false
+    why: "set this for a fully managed Ocient system. The vendor's procedure does not apply to one, so Muster refuses to stop or start it"
 
 endpoints:
   # Forced: this very node answers.
@@ -122,9 +188,10 @@ endpoints:
       - "ocient://{address}:{sqlPort}/{pipelineDatabase}?force=false{dsnParameters}"
     env: *trust
     parameters:
-      pipeline: { pattern: '[^\x00-\x1f]{1,385}', why: "DATABASE.NAME, for the log" }
+      pipeline: { pattern: '[^\x00-\x1f]{1,385}', why: "the pipeline as DATABASE.NAME, for the run log" }
       pipelineDatabase: { pattern: "[A-Za-z0-9_-]{1,128}", why: "the pipeline's database" }
-      pipelineName: { pattern: '[^"$\\\x00-\x1f]{1,256}', why: "its name; nothing in it can end the quotes" }
+      pipelineName:
+        { pattern: '[^"$\\\x00-\x1f]{1,256}', why: "the pipeline's name, without characters that need escaping" }
     # Muster stops no pipeline whose database has a dot in its name.
     given:
       pipelineDatabase: node.each.split(".")[0]
@@ -162,7 +229,7 @@ values:
     is: "[@withThisHost].map(w, size(w) == 0 ? unknown(@why) : dyn(w[0]))[0]"
   rolePatterns: >-
     {"administrator": r"\badmin(istrator|istration)?\b", "sql": r"\bsql\b", "foundation": r"\b(lts|foundation)\b", "loader": r"\b(stream_?)?loader\b"}
-  ownName: 'option.statistics && @showsRoles ? sysconfig.json.node_name : unknown("/v1/sysconfig does not tell its name")'
+  ownName: 'option.statistics && @showsRoles ? sysconfig.json.node_name : unknown("/v1/sysconfig does not report a node name")'
   ownRoles:
     let: { isThisHost: *this-node }
     is: '@system.filter(n, @isThisHost).map(n, n.roles).join(" ")'
@@ -173,7 +240,7 @@ values:
     cases:
       - { when: 'option.database.lowerAscii() != "system"', then: '"the option database is not system"' }
       - { when: 'rights.error != ""', then: '"sys.privileges cannot be read: " + rights.error' }
-    otherwise: '"sys.privileges shows no such grant to it"'
+    otherwise: '"sys.privileges shows no such grant"'
   hiddenQueries: >-
     "other users' queries, because it is not confirmed that Muster's user has VIEW QUERIES on the system (" + @whyUnconfirmed + ")"
   hiddenPipelines: >-
@@ -236,11 +303,11 @@ values:
   quotablePipelines: >-
     pipelines.rows.filter(p, p.database_name.matches("^[a-zA-Z0-9_-]{1,128}$") &&
     p.pipeline_name.matches(r'^[^"$\\\x00-\x1f]{1,256}$')).map(p, p.database_name + "." + p.pipeline_name)
-  failedPipelines: '@owedPipelines.filter(p, p.status in ["FAILED", "CREATED"]).map(p, "pipeline " + p.id + " is " + p.status + ", and does not load: see sys.pipeline_events")'
+  failedPipelines: '@owedPipelines.filter(p, p.status in ["FAILED", "CREATED"]).map(p, "pipeline " + p.id + " is " + p.status + ", and is not loading data: see sys.pipeline_events")'
   # A debt without a name comes from a run that the journal has lost.
   unlistedPipelines: >-
     node.owed.filter(o, o.startsWith("pipeline") && !@allPipelines.exists(p, "pipeline: " + p.id == o)).map(o,
-    o == "pipeline" ? "a lost run stopped pipelines: start them by hand" : o + " is no longer listed, and was not started")
+    o == "pipeline" ? "an unrecorded run stopped pipelines: start them by hand" : o + " is no longer listed, and was not started")
 
 actions:
   start-rolehostd:
@@ -428,7 +495,7 @@ running:
   programs: replaced.programs
 
 baseline:
-  name: '@ownName != node.host ? @ownName : unknown("it has the name of its host")'
+  name: '@ownName != node.host ? @ownName : unknown("the node has the same name as its host")'
   statistics: '"foundation" in node.roles && option.statistics && @servesStats'
   privileged: '"sql" in node.roles && @seesQueries'
 
@@ -460,15 +527,18 @@ conditions:
         says:
           cases:
             - when: "@startedByMuster"
-              then: 'log.lastAt != null ? "ready line in its log" : "seen ready by Muster, the same process since"'
-            - { when: "@seenReadyBefore", then: '"seen ready by Muster, the same process since"' }
-            - { when: "@age < @grace", then: '"ready line in its log"' }
-          otherwise: '"running since before the first check"'
+              then: 'log.lastAt != null ? "successful start logged" : "seen ready earlier, and not restarted since"'
+            - { when: "@seenReadyBefore", then: '"seen ready earlier, and not restarted since"' }
+            - { when: "@age < @grace", then: '"successful start logged"' }
+          otherwise: '"running long enough to count as ready"'
         else:
           cases:
             - { when: rolehostd.mainPid == 0, then: '""' }
-            - { when: "@startedByMuster", then: '"not ready yet: may be waiting for a majority of administrators"' }
-          otherwise: '"started without Muster less than " + option.readyLogGrace + " ago"'
+            - {
+                when: "@startedByMuster",
+                then: '"no successful start logged yet; it may be waiting for a majority of administrators"',
+              }
+          otherwise: '"started outside Muster less than " + option.readyLogGrace + " ago, and not confirmed ready by its log"'
         source: "the log page's last line of a start"
       - &listens
         that: "@portOpen"
@@ -485,7 +555,7 @@ conditions:
             - { when: "!option.statistics || @servesStats", then: "true" }
             - { when: stats.status == null, then: 'unknown(@endpoint + " refuses the connection")' }
             - { when: "@isExpected && stats.status >= 500", then: "false" }
-          otherwise: 'unknown(@endpoint + " answers HTTP " + string(int(stats.status)) + " without statistics of drives")'
+          otherwise: 'unknown(@endpoint + " answers HTTP " + string(int(stats.status)) + " without drive statistics")'
         on: [foundation]
         unknown: report
         says: 'option.statistics ? "/v1/stats lists its drives" : ""'
@@ -556,7 +626,7 @@ conditions:
   stopped:
     says: rolehostd stopped, and stays stopped
     byHand:
-      rolehostd: ActiveState=inactive or failed, and MainPID=0. After a SIGKILL failed is right
+      rolehostd: ActiveState=inactive or failed, and MainPID=0. After a SIGKILL, failed is normal
       lat: ActiveState=inactive or failed, and MainPID=0
       age: nothing, except a rolehostd of an unrelated container
       port: nothing
@@ -567,7 +637,7 @@ conditions:
           cases:
             - { when: "@hasFailed", then: '"rolehostd failed (" + rolehostd.result + ")"' }
             - when: rolehostd.result == "timeout"
-              then: '"rolehostd stopped, FORCED: systemd killed it at its quiesce limit"'
+              then: '"rolehostd stopped, FORCED: systemd killed it at its stop timeout"'
           otherwise: '"rolehostd stopped"'
         else: '"rolehostd is " + rolehostd.active + " (" + rolehostd.sub + "), pid " + string(int(rolehostd.mainPid))'
       # Whoever started it.
@@ -584,7 +654,7 @@ conditions:
         on: [sql]
         says: '"SQL port closed"'
         else: '"SQL port open"'
-    remarks: 'rolehostd.result == "timeout" ? ["was FORCED: its quiesce ended in the SIGKILL that systemd sends at the limit"] : []'
+    remarks: 'rolehostd.result == "timeout" ? ["was FORCED: its quiesce did not end within the stop timeout, so systemd killed it (SIGKILL)"] : []'
     # Longer than a RestartSec of a few seconds: a daemon that systemd restarts is not stopped.
     steady: { looks: 3, for: 8s }
 
@@ -601,7 +671,7 @@ conditions:
     byHand: { unit: "Restart=no, or ActiveState=deactivating, inactive or failed" }
     all:
       - that: unit.Restart == "no" || rolehostd.active in ["deactivating", "inactive", "failed"]
-        says: 'unit.Restart == "no" ? "no Restart=" : "its stop was asked for"'
+        says: 'unit.Restart == "no" ? "the unit has Restart=no" : "the unit is stopping or stopped"'
         else: '"the unit has Restart=" + unit.Restart'
 
   not-failed:
@@ -615,10 +685,10 @@ conditions:
         else: '"the unit is failed (" + rolehostd.result + ")"'
 
   lat-up:
-    says: LAT runs
+    says: LAT running
     of: LAT
     state: up
-    byHand: { lat: "ActiveState=active, and a MainPID that is not 0; or LoadState=not-found, there is no LAT here" }
+    byHand: { lat: "ActiveState=active, and a MainPID that is not 0; or LoadState=not-found on a host without LAT" }
     all:
       - that: lat.loaded == "not-found" || (lat.active == "active" && lat.mainPid > 0)
         says: 'lat.loaded == "not-found" ? "no LAT on this host" : "LAT up"'
@@ -630,7 +700,7 @@ conditions:
       - that: lat.active == "failed"
         says: '"LAT failed (" + lat.result + ")"'
       - that: lat.active == "inactive" && lat.loaded != "not-found"
-        says: '"LAT has ended"'
+        says: '"LAT has exited"'
       # With Restart= its unit may never stay failed.
       - that: lat.sub.startsWith("auto-restart") && lat.result != "success" && lat.restarts > 0
         says: '"LAT failed again (" + lat.result + ")"'
@@ -642,7 +712,7 @@ conditions:
     says: LAT stopped
     of: LAT
     state: stopped
-    byHand: { lat: "ActiveState=inactive or failed, and MainPID=0; or LoadState=not-found, there is no LAT here" }
+    byHand: { lat: "ActiveState=inactive or failed, and MainPID=0; or LoadState=not-found on a host without LAT" }
     all:
       - that: "@latDown"
         says: 'lat.loaded == "not-found" ? "no LAT on this host" : "LAT stopped"'
@@ -657,16 +727,16 @@ conditions:
     byHand: { queries: no query but your own, rights: "VIEW QUERIES for your user, unless a role or group has it" }
     all:
       - that: "@unitDown ? true : size(@userQueries) == 0"
-        says: 'rolehostd.active in ["inactive", "failed"] ? "no query: it does not run" : "no query is listed"'
+        says: 'rolehostd.active in ["inactive", "failed"] ? "stopped, so it has no queries" : "no query is listed"'
         else: '@describedQueries[0].says + (size(@userQueries) == 1 ? " runs" : " and " + string(size(@userQueries) - 1) + " more run")'
       - { that: "@unitDown || @seesQueries ? true : unknown(@hiddenQueries)", unknown: report }
   # The Loaders have stopped by the time that this is asked.
   idle:
-    says: no query and no rebuild runs
+    says: no query or rebuild running
     byHand: { queries: no query but your own, segments: none is REBUILDING, rights: VIEW QUERIES for your user }
     all:
       - { that: "@unitDown || size(@userQueries) == 0", else: '@describedQueries[0].says + " runs"' }
-      - { that: '@unitDown || segments.rows.all(r, r.status != "REBUILDING")', else: '"a rebuild runs"' }
+      - { that: '@unitDown || segments.rows.all(r, r.status != "REBUILDING")', else: '"a rebuild is running"' }
       - { that: "@unitDown || @seesQueries", else: '"Muster cannot see " + @hiddenQueries' }
   pipelines-running: { says: a data pipeline runs, all: [{ that: size(@runningPipelines) > 0 }] }
   pipelines-stopped:
@@ -678,18 +748,18 @@ conditions:
       - that: size(@unstopped) == 0
         says: '"no listed pipeline runs"'
         else: '@unstopped.map(p, p.id + " is " + p.status).join(", ")'
-    lastError: '"Run STOP PIPELINE for it and resume; or abort, and stop with --set pipelines=false"'
+    lastError: '"Run STOP PIPELINE for that pipeline and resume. Or abort, and stop with --set pipelines=false"'
   pipelines-resumed:
     says: the data pipelines run again
     of: every data pipeline that Muster stopped
     state: running
-    byHand: { pipelines: RUNNING or COMPLETED for each pipeline that the stop has stopped }
+    byHand: { pipelines: RUNNING or COMPLETED for each pipeline that was stopped with the cluster }
     all:
       - that: size(@unresumed) == 0
         says: '@owedPipelines.map(p, p.id + " is " + p.status).join(", ")'
         else: '@unresumed.map(p, p.id + " is " + p.status).join(", ")'
     remarks: "@failedPipelines + @unlistedPipelines"
-    lastError: '"See sys.pipeline_events, run START PIPELINE for it and resume"'
+    lastError: '"Look for the cause in sys.pipeline_events, run START PIPELINE for that pipeline, and resume"'
   segments-whole:
     says: every segment INTACT
     byHand: { segments: no status but INTACT }
@@ -746,7 +816,7 @@ requirements:
     enough: none
     self: out
     says: no other node quiescing
-    passesWhen: no other node is quiescing; if a query blocks a quiesce that a person began, CANCEL it by hand
+    passesWhen: no other node is quiescing; if a query blocks a quiesce that was started outside Muster, CANCEL that query by hand
     source: "Q: only quiesce one node at a time"
   # For the stop that keeps systemd from restarting a daemon, followed by the SIGKILL: a person may continue despite a hanging quiesce.
   nobody-quiescing:
@@ -765,7 +835,7 @@ requirements:
     enough: all
     self: only
     says: a unit that systemd will not restart
-    passesWhen: its unit is stopping or stopped; or abort, and stop again
+    passesWhen: its unit is stopping or stopped. Otherwise abort the run, and run muster stop again
     source: "[inferred]"
   another-sql:
     of: { roles: [sql] }
@@ -773,8 +843,8 @@ requirements:
     enough: 1
     self: down
     overridable: true
-    says: another SQL node to redirect to
-    passesWhen: another SQL node is up; without one no redirect exists
+    says: another SQL node to take its clients
+    passesWhen: another SQL node is up, to which clients can be redirected
     source: "Q: redirects the clients to another online SQL node, if one exists"
   segments-whole:
     of: { roles: [sql] }
@@ -794,13 +864,13 @@ requirements:
     self: down
     overridable: true
     says: no more Foundation nodes down than the parity width
-    passesWhen: no query or rebuild is seen to run; beyond the parity width they can never finish
+    passesWhen: Muster sees that no query or rebuild is running. They can never finish once more Foundation nodes are down than the parity width
     source: "[inferred]"
   idle:
     of: { roles: [sql] }
     show: idle
     enough: planned
-    says: no work that could freeze
+    says: no query or rebuild running
     passesWhen: the queries and rebuilds have ended
     source: Q
   queries-ended:
@@ -809,7 +879,7 @@ requirements:
     enough: planned
     needsRunning: { roles: [foundation] }
     overridable: true
-    says: an empty list of queries
+    says: no running queries
     passesWhen: the queries have ended
     source: "[inferred]"
   answers:
@@ -837,22 +907,22 @@ rules:
     <<: *of-file
     passes: size(node.neighbours) == 0
     says: '"has the same host as " + node.neighbours[0].name + ", but a host runs one rolehostd"'
-    passesWhen: "they are one node, as in `roles: [sql, administrator]`, or each has its own `host`"
+    passesWhen: "they are declared as one node, as in `roles: [sql, administrator]`, or each has its own `host`"
   parity-width:
     <<: *of-file
     on: { roles: [foundation] }
     passes: >-
       option.parityWidth == double(int(option.parityWidth)) && option.parityWidth >= 0.0 &&
       (option.parityWidth <= 1.0 || option.parityWidth < node.roleCounts.foundation)
-    says: '"is one of " + string(int(node.roleCounts.foundation)) + " Foundation nodes, which cannot have the parityWidth " + string(option.parityWidth)'
-    passesWhen: parityWidth is that of the storage space, a whole number below the number of Foundation nodes
+    says: '"is one of " + string(int(node.roleCounts.foundation)) + " Foundation nodes, which cannot have a parity width of " + string(option.parityWidth)'
+    passesWhen: the option parityWidth is the parity width of the storage space, a whole number below the number of Foundation nodes
     source: "[inferred]"
   managed-system:
     verbs: [start, stop, restart, roll, quiesce]
     about: every
     passes: "!option.managed"
-    says: '"belongs to a fully managed system"'
-    passesWhen: the cluster file does not say managed
+    says: '"belongs to a fully managed system, to which the vendor''s procedure does not apply"'
+    passesWhen: the option managed is not set in the cluster file
     overridable: false
     source: "This procedure is not applicable to fully managed Ocient Systems"
   no-such-unit:
@@ -869,8 +939,8 @@ rules:
     unless: graceful
     passes: rolehostd.active != "deactivating"
     unknown: warn
-    says: '"is quiescing: SIGKILL would cut the queries, loads or rebuild that it waits for"'
-    passesWhen: its quiesce has ended; systemd ends it at the limit of the unit
+    says: '"is quiescing: SIGKILL would abort the queries, loads or rebuild that it is waiting for"'
+    passesWhen: its quiesce has ended. At the latest, systemd kills it at the unit's TimeoutStopSec
     byHand: an ActiveState that is not deactivating
     source: "[inferred]"
   no-majority:
@@ -881,7 +951,7 @@ rules:
       rolehostd.active != "active" || node.roleCounts.administrator > 2.0 * double(size(peers.filter(p,
       "administrator" in p.node.roles && has(p.rolehostd) && p.rolehostd.active in ["inactive", "failed"])))
     unknown: warn
-    says: '"runs without a majority of administrators, so it lists no queries, and a graceful stop would wait in vain for their end"'
+    says: '"runs without a majority of administrators, so it cannot list queries, and a graceful stop could never confirm that they have ended"'
     passesWhen: a majority of the administrators runs, or the stop is not graceful
     byHand: ActiveState=active on a majority of the administrators
     source: "Nodes need a majority of administrators to start and operate"
@@ -891,7 +961,7 @@ rules:
     passes: "!@unitDown || @noDaemon"
     unknown: warn
     says: '"runs " + option.rolehostdProcess + " outside its unit, " + @pids + ": systemctl would not stop it, and would start a second one"'
-    passesWhen: that process has ended; SIGTERM quiesces it, on one node at a time
+    passesWhen: that process has ended. SIGTERM quiesces it; send that on only one node at a time
     byHand: { age: "one process if ActiveState is active, and nothing if it is inactive or failed" }
     source: "[inferred]"
   data-vanished: {}
@@ -903,7 +973,7 @@ checks:
     on: { roles: [loader] }
     passes: lat.active != "active" || lat_needs.ok
     says: '"would not start LAT again: " + lat_needs.says'
-    passesWhen: its host has what LAT needs
+    passesWhen: LAT's unit is installed and not masked, and its programs exist
     byHand: { lat: "LoadState=loaded, or not-found on a host without LAT" }
 
 health:
@@ -914,13 +984,13 @@ health:
       show: ready
       enough: all
       lessBy: parityWidth
-      else: more Foundation nodes are down than the parity covers
+      else: more Foundation nodes are down than the parity width
   costs:
-    administrator: The system stops once it lacks a majority of administrators.
+    administrator: Queries and loads stop if the administrators lose their majority.
     sql: Clients must connect to another SQL node.
     foundation: Its data is computed from parity, which slows queries and leaves less protection.
-    loader: Its loads stand still.
-  repair: '"Look for the cause in " + option.log + " on " + node.host + ". Muster does not repair a node that runs"'
+    loader: The loads on this node make no progress.
+  repair: '"Look for the cause in " + option.log + " on " + node.host + ". Muster does not repair a running node"'
   problems:
     segments:
       from: [segments-whole]
@@ -929,7 +999,7 @@ health:
       unless: >-
         declared.exists(n, "foundation" in n.roles && n.name in node.down) || segments.rows.all(r, r.status in ["INTACT", "REBUILDING"])
       subjects: segments.rows.filter(r, r.status != "INTACT").map(r, string(int(r.n)) + " " + r.status)
-      cost: Their data has less parity left, or is unavailable. Muster refuses a roll.
+      cost: The data in these segments has less parity protection, or is unavailable. Muster refuses a roll.
       remedy: >-
         Bring back every Foundation node that is down. If all run, find the segments in sys.segment_groups, check their drives,
         and rebuild them as Ocient's manual says.
@@ -961,7 +1031,7 @@ notes:
     once: true
     says: >-
       rolehostd.mainPid == 0 || !log.exists || log.lastAt != null || log.searchedFrom > 0 ? [] :
-      ["has no line \"" + option.readyText + "\" in " + option.log + ". Unless that log was rotated, Muster will not see its next start"]
+      ["has no line \"" + option.readyText + "\" in " + option.log + ". Unless that log was rotated, Muster cannot confirm its next start"]
   cuts:
     verbs: [stop, restart]
     unless: graceful
@@ -977,7 +1047,7 @@ notes:
         loading: size(peers.filter(p, has(p.lat) && p.lat.active == "active"))
         loads: 'string(@loading) + (@loading == 1 ? " load" : " loads")'
       is: >-
-        [(size(@userQueries) == 0 ? "lists no query. SIGKILL kills " : "reports: SIGKILL kills " + @killed + " and ") + @loads +
+        [(size(@userQueries) == 0 ? "lists no query. SIGKILL would kill " : "reports that SIGKILL would kill " + @killed + " and ") + @loads +
         ". --graceful would wait for them: at most " + @longestGracefulStop]
   queries-unread:
     verbs: [stop, restart, roll, quiesce]
@@ -991,14 +1061,14 @@ notes:
     once: true
     on: { roles: [sql] }
     says: >-
-      @seesQueries ? [] : ["has not checked " + @hiddenQueries + ". Muster cannot name or cancel a query that it does not see. Grant the right if the user lacks it. If it comes through a role, set seesAll"]
+      @seesQueries ? [] : ["has not checked " + @hiddenQueries + ". Muster cannot name or cancel a query that it does not see. Grant the right if the user lacks it. If a role grants it, set the option seesAll"]
   hidden-pipelines:
     verbs: [stop, restart, roll, quiesce]
     when: pipelines
     once: true
     on: { roles: [sql] }
     says: >-
-      @seesPipelines ? [] : ["has not checked " + @hiddenPipelines + ". Muster cannot name or stop a pipeline that it does not see. Grant the right if the user lacks it. If it comes through a role, set seesAll"]
+      @seesPipelines ? [] : ["has not checked " + @hiddenPipelines + ". Muster cannot name or stop a pipeline that it does not see. Grant the right if the user lacks it. If a role grants it, set the option seesAll"]
   loads:
     verbs: [stop, restart]
     on: { roles: [loader] }
@@ -1045,7 +1115,7 @@ notes:
     on: { roles: [sql] }
     says: >-
       size(@runningPipelines) == 0 ? [] :
-      ["resumes pipelines without the options of their last start, such as an error limit"]
+      ["will resume pipelines without the options of their last start, such as an error limit"]
   # Muster does not read which pipelines are transactional. One that is not stopped first ends with the nodes.
   pipeline-loads:
     verbs: [stop, restart]
@@ -1063,7 +1133,7 @@ notes:
     verbs: [stop]
     when: graceful
     once: true
-    says: '["and each other node quiesces in turn: at worst " + @longestGracefulStop]'
+    says: '["and the other nodes quiesce one at a time, which takes at most " + @longestGracefulStop]'
   failed:
     says: 'rolehostd.active == "failed" && rolehostd.result == "signal" ? ["was ended by a signal, which is normal after a stop by SIGKILL"] : []'
 
@@ -1104,7 +1174,7 @@ discovery:
     is: "@system.map(n, @isThisHost ? node.host : (@hosts + [n.name])[0])"
   asks:
     - when: '@portOpen && failureCode.roster == "program-missing"'
-      says: the agent asks SQL nodes with pyocient. Install it there (pip install pyocient), or pin the option pyocient
+      says: the agent queries SQL nodes with pyocient. Install it there (pip install pyocient), or pin the option pyocient
     - for: password
       when: '@portOpen && has(failed.roster) && failed.roster.lowerAscii().matches("authenticat|password|login failed")'
       says: The command asks for the user, written in full (muster@system), and the password. docs/products/ocient.md lists the rights
@@ -1171,25 +1241,25 @@ risks:
     says: the administrators lose their majority, and queries and loads stop until they have it again
   killed-at-limit:
     unfinished: quiesce
-    says: if {node} still quiesces at its unit's limit, systemd kills it, and the queries that block it fail
+    says: if {node} is still quiescing at its unit's stop timeout, systemd kills it, and the queries that block it fail
     codes: [query-cut]
   no-sql-node:
     accepting: [another-sql]
     says: clients have no SQL node to connect to until one is back
   query-cut:
     accepting: [queries-ended]
-    says: "nodes quiesce while queries still run. A query that has not ended when systemd kills a node at its limit fails"
+    says: "nodes quiesce while queries still run. A query that has not ended when systemd kills a node at its stop timeout fails"
 
 shortcuts:
   cut-quiesce:
     overrides: [quiescing]
-    cost: "a node that is still quiescing is killed, with the work that it waits for"
+    cost: "a node that is still quiescing is killed, and the queries and loads that it is waiting for fail"
   no-majority:
     overrides: [no-majority]
     cost: "without a majority of administrators, a graceful stop cannot see whether queries run"
   kill:
     set: { graceful: false }
-    cost: "SIGKILL in place of the quiesce, so running queries and loads fail"
+    cost: "nodes are stopped with SIGKILL instead of a quiesce, so running queries and loads fail"
   leave-pipelines:
     set: { pipelines: false }
     cost: "data pipelines are not stopped first, so any that fail must be started by hand, and a transactional one may lose its unfinished load"
@@ -1260,7 +1330,7 @@ procedures:
         do: check-pipelines
         until: pipelines-resumed
         within: 5m
-        why: "the system loads again"
+        why: "the start is complete only when the pipelines load data again"
         source: "[inferred]"
 
   stop:
@@ -1269,7 +1339,7 @@ procedures:
       - { says: "Every query fails from the stop of the Foundation nodes until the next start.", unless: graceful }
       - says: "Nodes are stopped by SIGKILL, as the vendor documents: running queries and loads are killed."
         unless: graceful
-      - says: "Each node is quiesced in turn; queries fail once more Foundation nodes are down than the parity width. The run pauses there (parity-kept) if a query or rebuild runs, or if Muster cannot tell."
+      - says: "Each node is quiesced in turn; queries fail once more Foundation nodes are down than the parity width. The run pauses before that if a query or rebuild is running, or if Muster cannot tell."
         when: graceful
     phases:
       - phase: Pipelines
@@ -1324,7 +1394,7 @@ procedures:
         before: forbid-restart
         mode: parallel
         within: 5m
-        why: "loading has stopped"
+        why: "Loaders stop first, now that loading has stopped"
         source: D2
       - <<: *kill
         phase: Foundation nodes
@@ -1334,7 +1404,7 @@ procedures:
       - <<: *kill
         phase: SQL nodes
         on: { roles: [sql] }
-        why: "no node is left to query"
+        why: "SQL nodes stop after the Foundation nodes, when there is no data left to query"
         source: D4
       - <<: *kill
         phase: Administrator nodes
@@ -1373,7 +1443,7 @@ procedures:
       - <<: *graceful
         phase: SQL nodes
         on: { roles: [sql] }
-        why: "no node is left to query"
+        why: "SQL nodes stop after the Foundation nodes, when there is no data left to query"
         source: "D4, Q"
       - phase: Administrator nodes
         on: { roles: [administrator] }
@@ -1391,7 +1461,7 @@ procedures:
     warns:
       - { says: "Each host is rebooted while its node is down.", when: withReboot }
       - { says: "A SQL node's remaining connections drop when it stops.", on: { roles: [sql] } }
-      - says: Loads may stall while a Foundation node is down, unless its storage cluster has more nodes than the storage space is wide. Muster does not check that.
+      - says: Loads may stall while a Foundation node is down, unless its storage cluster has more nodes than the width of the storage space. Muster does not check that.
         on: { roles: [foundation] }
     each: { on: all, order: [foundation, loader, sql, administrator] }
     phases:
@@ -1408,15 +1478,22 @@ procedures:
         withinSeconds: "@quiesceSeconds"
         within: "{quiesceLimit}"
         held: *held
-        why: "only one node at a time, or queries and loads can freeze"
+        why: "only one node may quiesce at a time, or queries and loads can freeze"
         source: Q
-      - { phase: Reboot, when: withReboot, do: reboot, within: 15m, why: "its node is down", source: "[inferred]" }
+      - {
+          phase: Reboot,
+          when: withReboot,
+          do: reboot,
+          within: 15m,
+          why: "the host can reboot while its node is down",
+          source: "[inferred]",
+        }
       - &rejoin
         phase: Start
         on: { roles: [administrator] }
         do: start-rolehostd
         within: 15m
-        why: "it rejoins by itself"
+        why: "a node rejoins the system by itself once rolehostd runs"
         source: Q
       # Other hosts may have gone down during its turn.
       - { <<: *rejoin, on: { except: [administrator] }, requires: [administrators-ready] }

@@ -20,76 +20,113 @@ options:
     type: path
     default: /usr/bin/memsqlctl
     perNode: true
-    why: "acts on this host's nodes without SSH; if only the toolbox is installed, use /usr/bin/sdb-admin or /usr/bin/memsql-admin"
+    why: "the program that lists, starts and stops this host's nodes, without SSH. If only the toolbox is installed, use /usr/bin/sdb-admin or /usr/bin/memsql-admin"
   queryTool:
-    { type: path, default: /usr/bin/memsqlctl, perNode: true, why: "asks a node by its MemSQL ID, without a password" }
+    type: path
+    default: /usr/bin/memsqlctl
+    perNode: true
+    why: "the program that runs SQL on a node of this host, selected by its MemSQL ID and without a password"
   toolConfig:
     type: path
     default: ""
     perNode: true
-    why: "the memsqlctl.hcl of a tarball installation, if the tools do not find it by themselves; passed as --config"
+    why: "the path of memsqlctl.hcl in a tarball installation, if the tools do not find it by themselves. It is passed as --config"
   listFlag:
     type: choice
     of: [--json, --yes, --disable-colors]
     default: --json
-    why: "--yes for tools up to 6.5, which have no --json; only the toolbox has --disable-colors"
+    why: "the flag passed to list-nodes. Use --yes for tools up to version 6.5, which have no --json; only the toolbox has --disable-colors"
   user:
     type: user
     default: memsql
     decidedBy: host
     perNode: true
-    why: "memsqlctl is run as root or as the user of memsqld"
-  installRoot: { type: path, default: /opt, why: "memsqld and memsqld_safe run from a version's folder under it" }
-  dataRoot: { type: path, default: /var/lib/memsql, why: "a memsqld in a container counts if it uses this folder" }
+    why: "the account as which Muster runs memsqlctl: root, or the user that runs memsqld"
+  installRoot:
+    type: path
+    default: /opt
+    why: "the folder that contains the folder of each installed version, from which memsqld and memsqld_safe run"
+  dataRoot:
+    type: path
+    default: /var/lib/memsql
+    why: "the folder that holds the nodes' data. A memsqld in a container counts as part of this cluster if it uses this folder"
   dataFolder:
     type: path
     default: ""
     perNode: true
-    why: "empty: the engine variable datadir, as describe-node prints it"
+    why: "the node's data folder; if not set, the engine variable datadir, as describe-node prints it"
   logFolder:
     type: path
     default: ""
     decidedBy: host
-    why: "the folder of memsql.log, if the engine variable tracelogsdir was changed; empty: tracelogs, beside memsql.cnf"
-  systemctl: { type: path, default: /usr/bin/systemctl, decidedBy: host, why: "enable-nodes-autostart writes a unit" }
+    why: "the folder of memsql.log. Set it if you changed the engine variable tracelogsdir; if not set, the folder tracelogs beside memsql.cnf"
+  systemctl:
+    type: path
+    default: /usr/bin/systemctl
+    decidedBy: host
+    why: "the path of systemctl, with which Muster reads, disables and enables `autostartUnit`"
   autostartUnit:
-    { type: text, pattern: "[A-Za-z0-9@._-]+", default: memsql.service, why: "starts its host's nodes in no order" }
-  sqlUser: { type: text, pattern: "[A-Za-z0-9_.-]+", default: root, why: "sees every status view" }
+    type: text
+    pattern: "[A-Za-z0-9@._-]+"
+    default: memsql.service
+    why: "the systemd unit that enable-nodes-autostart creates. It starts a host's nodes at boot, regardless of the cluster's start order"
+  sqlUser:
+    type: text
+    pattern: "[A-Za-z0-9_.-]+"
+    default: root
+    why: "the SQL user as which Muster logs in. It must be allowed to read every status view"
   passwordFile:
     type: path
     default: /etc/muster/singlestore.password
     decidedBy: host
-    why: "the SQL user's password, on one line; an empty file means no password"
+    why: "the file with the password of `sqlUser`, on one line; an empty file means no password"
   snapshotStatement:
-    { type: choice, of: [SNAPSHOT DATABASE, SNAPSHOT], default: SNAPSHOT DATABASE, why: "old versions: the short one" }
+    type: choice
+    of: [SNAPSHOT DATABASE, SNAPSHOT]
+    default: SNAPSHOT DATABASE
+    why: "the statement that takes a snapshot of a database; old versions need SNAPSHOT"
   snapshotFlag:
     type: text
     pattern: "--row-timeout=[0-9]+[smh]|--yes"
     default: "--row-timeout=24h"
-    why: "query gives up after a minute without a row, and a snapshot answers only at its end; --yes for a tool without that flag"
+    why: "the flag passed to `memsqlctl query` for long statements such as a snapshot. Without --row-timeout it gives up after a minute with no row returned. Use --yes if your tool lacks that flag"
   recoveredStates:
     type: names
     default: [pending, online, replicating, transition, replication-paused]
-    why: "recovery has ended; nothing attaches partitions while the master is down, so leaves stop at pending"
+    why: "the database states that count as recovered on a leaf. They include pending, because no partition is attached while the master is down"
   replayText:
-    { type: text, pattern: "[^\r\n]+", default: eplaying, why: "memsql.log says replaying, in upper or lower case" }
+    type: text
+    pattern: "[^\r\n]+"
+    default: eplaying
+    why: "the text that marks a line about replay in memsql.log. The default omits the first letter, to match both Replaying and replaying"
   redundancy:
-    {
-      type: number,
-      default: 0,
-      why: "the number of copies of each partition, used if the master is down and no stop has recorded it; 0 means unknown",
-    }
-  attachDelay: { type: duration, default: 120s, why: "attach_rebalance_delay_seconds, where it cannot be read" }
+    type: number
+    default: 0
+    why: "the number of copies of each partition (redundancy_level), used if the master is down and no stop has recorded it; 0 means unknown"
+  attachDelay:
+    type: duration
+    default: 120s
+    why: "the value to assume for attach_rebalance_delay_seconds if Muster cannot read it"
   stalledAfter:
     type: duration
     default: 15m
     perRun: true
-    why: "recovery has no deadline; without progress for this long the run pauses (not documented by the vendor)"
+    why: "how long a leaf's recovery may show no progress before the run pauses. Recovery itself has no deadline (not documented by the vendor)"
   backupWithin:
-    { type: duration, default: 30m, perRun: true, why: "how long a stop waits for a backup, a restore or a rebalance" }
-  snapshot: { type: flag, default: true, perRun: true, why: "the vendor snapshots user databases, for faster recovery" }
+    type: duration
+    default: 30m
+    perRun: true
+    why: "how long a stop waits for a running backup, restore or rebalance"
+  snapshot:
+    type: flag
+    default: true
+    perRun: true
+    why: "take a snapshot of each user database before a stop, as the vendor's procedure does, so that the next start recovers faster"
   holdAutostart:
-    { type: flag, default: false, perRun: true, why: "else a host that boots meanwhile starts its nodes in no order" }
+    type: flag
+    default: false
+    perRun: true
+    why: "disable `autostartUnit` from a stop until the next start, so that a host that boots meanwhile does not start its nodes out of order"
 
 endpoints:
   list-nodes:
@@ -107,7 +144,7 @@ endpoints:
     user: "{user}"
     when: snapshot
     parameters:
-      memsqlId: { pattern: "[0-9A-Fa-f]{10,40}", why: "the master aggregator's" }
+      memsqlId: { pattern: "[0-9A-Fa-f]{10,40}", why: "the master aggregator's MemSQL ID" }
       database: &database { pattern: "[^`\r\n\u0000]{1,64}", why: "a user database" }
     given: { memsqlId: "@id" }
     each: { parameter: database, of: "!@running || !@connectable ? [] : @userDatabases" }
@@ -161,8 +198,8 @@ values:
   # `[@x].map(x, ...)[0]` reads "with x": it is unknown if x is, even where the rest would not need x.
   me: >-
     [@listed].map(rows, size(rows) == 1 ? rows[0]
-    : unknown((size(rows) == 0 ? "list-nodes shows no such node" : "list-nodes shows several nodes that it could be") +
-    ": declare its id, or its port and, as member, its host as listed"))[0]
+    : unknown((size(rows) == 0 ? "list-nodes shows no such node" : "list-nodes shows several matching nodes") +
+    ": in the cluster file, set its id, or its port and member (the listed host)"))[0]
   found: 'size(@local) > 0 || size(nodes.nodes) == 0 ? @local : unknown("the toolbox lists no host of this name")'
   # What the master says, or else what the last stop has recorded, or else the option.
   redundancy:
@@ -183,12 +220,12 @@ values:
       - { when: '@told.startsWith("/")', then: "@told" }
     otherwise: config.folder + "/" + @told
   logFolder: 'option.logFolder != "" ? option.logFolder : config.folder + "/tracelogs"'
-  running: '@me.process == "running" ? true : @me.process == "stopped" ? false : unknown("whether it runs is not known")'
-  connectable: '@me.connectable == null ? unknown("unknown whether it accepts connections") : @me.connectable'
+  running: '@me.process == "running" ? true : @me.process == "stopped" ? false : unknown("list-nodes does not show whether it runs")'
+  connectable: '@me.connectable == null ? unknown("list-nodes does not show whether it accepts connections") : @me.connectable'
   # Both programs name their node's memsql.cnf in their command line. On a host with one node, all of them belong to it.
   programs:
     let:
-      hasOwnConfig: 'p.arguments.config == null ? unknown("the owner of " + p.name + " pid " + string(p.pid) + " is unknown") : p.arguments.config == config.path'
+      hasOwnConfig: 'p.arguments.config == null ? unknown("Muster cannot tell to which node " + p.name + " (pid " + string(p.pid) + ") belongs") : p.arguments.config == config.path'
       # describe-node needs an id, so only the list tells whether a node without one runs.
       isOwn: 'size(nodes.nodes) == 1 || has(p.inContainer) || [@me].exists(me, me.id == "" ? me.process != "stopped" : @hasOwnConfig)'
     is: processes.processes.filter(p, p.name in ["memsqld", "memsqld_safe"] && @isOwn)
@@ -244,7 +281,7 @@ values:
     is: size(@others) > 0 && @others.all(row, @willServe)
   pairsUp: "@away.all(l, @shown.exists(row, row.host == l.pair_host && row.port == l.pair_port && @willServe))"
   paired: peers.exists(p, has(p.needs) && has(p.needs.fanout) && p.needs.fanout.all(v, v.value.lowerAscii() == "paired"))
-  copiesStay: '@awayFound ? @otherGroupWhole || (@paired && @pairsUp) : unknown("the plan''s leaves are not all found in SHOW LEAVES")'
+  copiesStay: '@awayFound ? @otherGroupWhole || (@paired && @pairsUp) : unknown("SHOW LEAVES does not list every leaf of the plan")'
   offline: >-
     cluster.databases.filter(d, d.summary.lowerAscii() == "offline" && (!has(baseline.healthy) || d.database_name in baseline.healthy))
   # Whether `row` of SHOW LEAVES is this leaf: by the number that its host reports, or without one by its declared name.
@@ -253,7 +290,7 @@ values:
     (n.number != null ? n.number == string(row.nodeid) : row.host == (node.member != null ? node.member : node.host))))
   leaf: >-
     [cluster.leaves.filter(row, @isThisLeaf)].map(rows, size(rows) == 1 ? rows[0]
-    : unknown("SHOW LEAVES does not show it: declare its host, as listed there, as member"))[0]
+    : unknown("SHOW LEAVES does not list it: in the cluster file, set its member to the host listed there"))[0]
   leafAddress: '[@leaf].map(l, string(l.host) + ":" + string(l.port))[0]'
   masterId: 'master.nodes.filter(n, n.role == "master")[0].id'
   roleNames: '{"master": "master-aggregator", "aggregator": "child-aggregator", "leaf": "leaf"}'
@@ -332,7 +369,7 @@ values:
     any:
       - 'has(work.rights) && work.rights.exists(r, r.privilege_type == "PROCESS")'
       - has(work.others) && size(work.others) > 0
-      - 'unknown("the SQL user " + option.sqlUser + " was not seen to have PROCESS, so the work of other users may be hidden")'
+      - 'unknown("the SQL user " + option.sqlUser + " may lack the PROCESS privilege, so the work of other users may be hidden")'
   # About a `row` of the process list.
   connection: '" of " + inWords(double(row.time)) + " (user " + row.user + ", connection " + string(int(row.id)) + " on node " + string(int(row.node_id)) + ")"'
   lagging: 'work.links.filter(r, string(r.is_dr).lowerAscii() in ["1", "true", "yes"] && (r.lsn_lag == null || double(r.lsn_lag) > 0.0))'
@@ -367,8 +404,8 @@ actions:
     endpoint: via-master
     run: ["DETACH LEAF '{leafHost}':{leafPort}"]
     parameters: &leaf-parameters
-      leafHost: { pattern: "[A-Za-z0-9._:-]{1,253}", why: "as SHOW LEAVES lists it" }
-      leafPort: { pattern: "[0-9]{1,5}", why: "as SHOW LEAVES lists it" }
+      leafHost: { pattern: "[A-Za-z0-9._:-]{1,253}", why: "the leaf's host, as SHOW LEAVES lists it" }
+      leafPort: { pattern: "[0-9]{1,5}", why: "the leaf's port, as SHOW LEAVES lists it" }
     given: &leaf-given { leafHost: "@leaf.host", leafPort: "@leaf.port" }
     goal: detached
     # Paid only after the rebalance: until then the next stop or roll would be refused.
@@ -408,7 +445,7 @@ actions:
 # Values that Muster reads itself but a person has to find and type.
 byHand:
   memsqlId:
-    what: the MemSQL ID of the node on which you type it (by its port, where the host has several)
+    what: the MemSQL ID of this node (if the host has several nodes, find it by its port)
     is: "@id"
     declared: "{id}"
     shownBy: nodes
@@ -592,12 +629,12 @@ conditions:
     steady: { looks: 2, apart: 50ms }
 
   exiting:
-    says: stopped, but memsqld has not ended yet
+    says: listed as stopped, but memsqld has not exited yet
     byHand: { nodes: Process State Stopped, processes: memsqld without memsqld_safe }
     all:
       - that: '!@running && size(@programs) > 0 && @programs.all(p, p.name == "memsqld")'
-        says: '"memsqld has outlived its stop"'
-        else: '"no memsqld has outlived a stop"'
+        says: '"memsqld is still running after its stop"'
+        else: '"no memsqld is left over from a stop"'
         source: "a second stop-node finds nothing to stop [inferred]"
 
   started:
@@ -608,7 +645,7 @@ conditions:
         says: '"memsqld runs"'
         else: '"stopped"'
         source: "1"
-    failed: &gone [{ that: "@lost", says: '"stopped: neither memsqld nor memsqld_safe runs"' }]
+    failed: &gone [{ that: "@lost", says: '"neither memsqld nor memsqld_safe is running"' }]
 
   connectable:
     says: running and connectable
@@ -627,10 +664,10 @@ conditions:
         source: "If recovery fails for any reason ... contact support"
       - that: '@me.role == "master"'
         on: [child-aggregator, leaf]
-        says: '"it is the master, but the cluster file declares another node"'
+        says: '"it is the master, but the cluster file declares another node as the master"'
       - that: '@me.role in ["aggregator", "leaf"]'
         on: [master-aggregator]
-        says: '"it is not the master, but the cluster file declares it so"'
+        says: '"the cluster file declares it as the master, but it is not"'
     failed: *gone
     flaps: { of: "@pid", most: 1 }
     steady: { looks: 2, apart: 50ms }
@@ -641,12 +678,12 @@ conditions:
     byHand:
       nodes: *connects
       databases: >-
-        its partitions, and every database pending, online, replicating, replication paused or transition (one that was offline before the stop may be so). While one is
+        its partitions, and every database pending, online, replicating, replication paused or transition (one that was offline before the stop may still be offline). While one is
         recovering, wait, however long it takes. unrecoverable: stop here, call SingleStore support
     all:
       - { that: "@running", else: '"stopped"' }
       # A node that accepts no connections is starting, recovering or hanging: whether it has recovered cannot be queried.
-      - that: '@connectable ? true : unknown("it takes no connections")'
+      - that: '@connectable ? true : unknown("it does not accept connections")'
       # What was offline before the stop is not waited for.
       - that: databases.databases.all(row, row.state in option.recoveredStates || @staysOffline)
         says: >-
@@ -657,7 +694,7 @@ conditions:
     blocked:
       - &lost
         that: "@lost"
-        says: '"stopped, though it was started: neither memsqld nor memsqld_safe runs"'
+        says: '"it was started, but neither memsqld nor memsqld_safe is running now"'
         passesWhen: "it runs again. To get there, abort this run and start the cluster; a start leaves running nodes alone"
         byHand: false
     hopeless:
@@ -681,8 +718,8 @@ conditions:
           then: '@stage.lowerAscii().contains("snapshot") ? "snapshot" + @how + ", then its log" : @stage.lowerAscii().contains("log") ? "log replay" + @how : @stage + @how'
         - when: log.line != null
           then: '(log.line.contains("`") ? log.line.split("`")[1] + " " : "") + log.line.substring(log.line.indexOf(option.replayText) - 1)'
-      otherwise: '"positions " + recovery.databases.map(d, d.database + " " + string(d.position)).join(", ")'
-    untold: '@running ? "no SQL answer; process up, pid " + string(@pid) + ": not recovered" : "not recovered"'
+      otherwise: '"log positions " + recovery.databases.map(d, d.database + " " + string(d.position)).join(", ")'
+    untold: '@running ? "memsqld runs (pid " + string(@pid) + ") but does not answer SQL, so it does not count as recovered" : "not recovered"'
     # A percentage falls from 100 to 0 between snapshot and log: any change is progress, in one pid, partition and stage or across them.
     stalls:
       after: "{stalledAfter}"
@@ -702,8 +739,8 @@ conditions:
     says: online, checked on the node itself
     byHand:
       nodes: Process State Running, Connectable True, and for an aggregator Recovery State Online
-      databases: &serves every database online or replicating (one that was offline before the stop may be so)
-      cluster.databases: no SUMMARY offline, unless it was so before the stop
+      databases: &serves every database online or replicating (one that was offline before the stop may still be offline)
+      cluster.databases: no SUMMARY offline, unless it was offline before the stop
     all:
       - { that: "@running", else: '"stopped"' }
       - that: "!@running || @connectable"
@@ -721,7 +758,7 @@ conditions:
         says: 'string(size(databases.databases.filter(d, d.state in @online))) + "/" + string(size(databases.databases)) + " databases and partitions online"'
         else: >-
           (databases.databases.filter(d, !(d.state in @online)).map(d, d.name + " " + d.state) +
-          (@cameBack && @holdsPartitions ? [] : @missing).map(n, n + " is missing since the stop")).join(", ")
+          (@cameBack && @holdsPartitions ? [] : @missing).map(n, n + " missing since the stop")).join(", ")
         source: "7"
       - that: size(@offline) == 0
         on: [master-aggregator]
@@ -751,12 +788,12 @@ conditions:
     keeps: { awaited: '""' }
 
   as-found:
-    says: as found before the stop, and steady
+    says: as healthy as before the stop, and stable
     state: as it was before the stop
     byHand:
       cluster.leaves: &all-online State online in every row
       cluster.aggregators: *all-online
-      cluster.databases: SUMMARY healthy for every database that was so before the stop
+      cluster.databases: SUMMARY healthy for every database that was healthy before the stop
       cluster.delay: a number of seconds, 120 by default. Repeat the checks above after that time, until nothing has changed
     all:
       - that:
@@ -795,8 +832,8 @@ conditions:
     blocked: [*lost]
 
   counted:
-    says: partitions and failovers counted
-    of: the count of partitions and failovers
+    says: moved partitions and failovers counted
+    of: the number of moved partitions and failovers
     state: known
     byHand:
       needs.rebalance: no row. Rows mean that partitions have failed over
@@ -821,7 +858,7 @@ conditions:
         source: W
   # With auto_attach the master may be faster than Muster.
   attaching:
-    says: the master is attaching it, or one of the two is still recovering
+    says: the master is attaching it, or the leaf or the master is still recovering
     all:
       - that: >-
           @leaf.state in ["attaching", "recovering"] || !master.nodes.exists(n, n.role == "master" && n.recovery == "online") ||
@@ -851,7 +888,7 @@ conditions:
         - { when: size(@recovered) < size(databases.databases), then: "@tally" }
       otherwise: 'unknown("its recovery has ended")'
   settled:
-    says: its partitions serve, and no leaf has changed for the rebalance delay
+    says: its partitions online, and no leaf state change during the rebalance delay
     byHand:
       databases: *serves
       cluster.leaves: State online for this leaf
@@ -869,20 +906,20 @@ conditions:
       same: cluster.leaves.map(l, l.state)
     blocked: [*lost]
   balanced:
-    says: partitions balanced, unless a leaf is away
+    says: partitions balanced, if every leaf is online
     byHand:
       cluster.leaves: *all-online
       needs.rebalance: no row
       needs.restore: no row
     all:
       - that: "@allLeavesOnline ? @copies < 2.0 || size(@unbalanced) == 0 : true"
-        says: '@allLeavesOnline ? "balanced" : "not rebalanced while a leaf is away"'
+        says: '@allLeavesOnline ? "balanced" : "not rebalanced, because a leaf is not online"'
         else: '"partitions of " + @unbalanced.join(", ") + " are not balanced"'
         source: W
   leaves-online:
     says: every leaf online
     byHand: { cluster.leaves: *all-online }
-    all: [{ that: "@allLeavesOnline", else: '"a leaf is away"', source: "ATTACH LEAF" }]
+    all: [{ that: "@allLeavesOnline", else: '"a leaf is not online"', source: "ATTACH LEAF" }]
   dispensable:
     says: the other availability group is online and serves all its partitions
     byHand:
@@ -918,7 +955,7 @@ conditions:
     byHand:
       needs.consensus: &one-master Value OFF, or no row
       cluster.leaves: State online or detached in every row
-      cluster.databases: no SUMMARY offline, unless it was so before the stop
+      cluster.databases: no SUMMARY offline, unless it was offline before the stop
     all:
       - that: "@oneMaster"
         else: '"consensus_enabled is ON: the other aggregators would elect another master"'
@@ -984,7 +1021,7 @@ requirements:
     enough: all
     self: only
     says: the leaf detached
-    passesWhen: DETACH LEAF 'HOST':PORT has run on the master; or abort, and roll again
+    passesWhen: DETACH LEAF 'HOST':PORT has run on the master. Otherwise abort the run, and run muster roll again
     source: W
   data-kept:
     of: { roles: [leaf] }
@@ -992,7 +1029,7 @@ requirements:
     enough: all
     self: only
     overridable: true
-    says: its data
+    says: the data that it had before its stop
     passesWhen: >-
       the leaf runs on its own data again: stop it, check that its data folder is mounted, and start it. With an override it is
       attached as it is, and the missing partitions have one copy until they are copied from the other availability group
@@ -1043,7 +1080,7 @@ requirements:
     show: idle-master
     enough: all
     waits: 10m
-    says: a cluster that can do without its master
+    says: a cluster that can run without its master for a while
     passesWhen: consensus_enabled is OFF, every leaf is online or detached, and no database is offline
     source: "[inferred]"
 
@@ -1075,9 +1112,9 @@ rules:
     about: every
     overridable: false
     passes: size(node.roles) == 1
-    says: '"has the roles " + node.roles.join(" and ") + ", but each role is a memsqld of its own, with its own place in the order"'
+    says: '"has the roles " + node.roles.join(" and ") + ", but each role is a separate memsqld, which starts and stops at a different time"'
     passesWhen: >-
-      each role is a node of its own, with the same `host`, and the `id` and `port` that memsqlctl list-nodes shows.
+      each role is declared as a separate node, with the same `host`, and the `id` and `port` that memsqlctl list-nodes shows.
       muster discover writes such a file
     source: U1-U3
   distinct-nodes:
@@ -1136,7 +1173,7 @@ rules:
         - peers.exists(p, has(p.cluster)) && @aloneDown
         - >-
           peers.exists(p, has(p.needs)) ? peers.all(p, !has(p.needs) || [p.needs].all(needs, @oneMaster)) :
-          unknown("the master did not tell whether consensus_enabled is ON")
+          unknown("the master did not report whether consensus_enabled is ON")
     says: '"would be down together with another aggregator, and consensus_enabled is ON: the master could lose its majority"'
     passesWhen: every other aggregator is online, and stays up
     byHand: { cluster.aggregators: *all-online }
@@ -1193,8 +1230,8 @@ rules:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
     passes: "@oneMaster"
-    says: '"has consensus_enabled = " + needs.consensus[0].value + ": when the master stops, the other aggregators elect another, under which the leaves would be stopped"'
-    passesWhen: consensus_enabled is OFF; the vendor gives no order for a stop with it
+    says: '"has consensus_enabled = " + needs.consensus[0].value + ": when the master stops, the other aggregators elect a new one, which would still be running when the leaves stop"'
+    passesWhen: consensus_enabled is OFF; the vendor documents no stop order for a cluster with it ON
     byHand: { needs.consensus: *one-master }
     recheckBefore: stop-node # the snapshots before it can take hours
     overridable: false
@@ -1205,7 +1242,7 @@ rules:
     passes: >-
       size((cluster.leaves + cluster.aggregators).filter(row, row.state != "online" && !@isRetired))
       <= size(node.without)
-    says: '"reports as not online: " + (@leavesNotOnline + @aggregatorsNotOnline).join(", ")'
+    says: '"reports nodes that are not online: " + (@leavesNotOnline + @aggregatorsNotOnline).join(", ")'
     passesWhen: >-
       SHOW LEAVES and SHOW AGGREGATORS show every node as online. Use muster start for a node that is stopped, or a leaf that
       Muster detached. For a leaf that was detached by hand, run ATTACH LEAF 'HOST':PORT on the master
@@ -1244,7 +1281,7 @@ rules:
     verbs: [stop, restart]
     on: { roles: [master-aggregator] }
     passes: "@copies < 2.0 || size(needs.restore) == 0"
-    says: '"would restore redundancy on " + @toRestore.join(", ")'
+    says: '"reports missing redundancy in " + @toRestore.join(", ")'
     passesWhen: EXPLAIN RESTORE REDUNDANCY has nothing to do on any user database. Once every leaf is online, run RESTORE REDUNDANCY on those
     byHand: { needs.restore: "no row, unless redundancy_level is 1" }
     source: T
@@ -1263,7 +1300,7 @@ rules:
     unlessOff: true
     passes: "false"
     says: '"is left out: a leaf is stopped only after every aggregator was seen stopped, and a node that cannot be checked counts as running"'
-    passesWhen: its agent answers; or its host is known to be off, and that is recorded with your name
+    passesWhen: its agent answers. If you know that its host is off, override this rule
     source: "D1 [inferred]"
   leaf-without-copy:
     verbs: [start, stop, restart]
@@ -1286,7 +1323,7 @@ rules:
     # If the master is down, nobody reports the groups. Then one leaf may be missing, because all others are waited for.
     passes: >-
       peers.exists(p, has(p.cluster)) ? @copiesStay
-      : peers.exists(p, "leaf" in p.node.roles && p.node.name in node.without) ? unknown("the master, which knows the pairs, is down") : true
+      : peers.exists(p, "leaf" in p.node.roles && p.node.name in node.without) ? unknown("the master is down, so the leaf pairs cannot be read") : true
     says: >-
       "is left out, and the other copy of a partition may be down too. Left out: " +
       @away.map(l, string(l.host) + ":" + string(l.port) + " of availability group " + string(l.availability_group)).join(", ")
@@ -1301,7 +1338,7 @@ rules:
     verbs: [start, restart, roll]
     passes: '@me.id != ""'
     unknown: pass # other rules refuse a node that is not listed
-    says: '"is listed without a MemSQL ID, as a node is whose data folder is missing"'
+    says: '"is listed without a MemSQL ID, which happens when its data folder is missing"'
     passesWhen: its data volume is mounted. If the disk is lost, leave it out with --without, and replace the node as SingleStore's manual says
     byHand: a MemSQL ID in its row
     overridable: false
@@ -1321,7 +1358,7 @@ checks:
       @programs.all(p, p.name != "memsqld" ||
       (p.shown.contains("-server-") ? @versionFolder in p.shown.split("/") : unknown("the path " + p.shown + " names no version")))
     says: '"runs " + @programs.filter(p, p.name == "memsqld")[0].shown + ", and would be started by the tool of another version, " + option.nodeTool'
-    passesWhen: nodeTool and queryTool name the memsqlctl beside that memsqld, in agent.yaml, or in the cluster file of a new run
+    passesWhen: the options nodeTool and queryTool name the memsqlctl in the folder of that memsqld. Set them in agent.yaml, or in the cluster file for a new run
     byHand: { notCovered: whether the memsqlctl of a tarball has the version of the memsqld that runs }
   backup-ends: &cluster-work
     on: { roles: [master-aggregator] }
@@ -1379,7 +1416,7 @@ health:
     child-aggregator: Clients must connect to another aggregator.
     leaf: Its partitions have one copy left, or none with redundancy 1.
   repair: >-
-    "Muster cannot repair a node that runs. Read memsql.log on " + node.host + ", and SHOW CLUSTER STATUS on the master. " +
+    "Muster cannot repair a running node. Read memsql.log on " + node.host + ", and SHOW CLUSTER STATUS on the master. " +
     "Do not restart a leaf that may hold the last copy of a partition"
   problems:
     # A leaf that is stopped or drained has a problem of its own, and its start attaches it.
@@ -1402,7 +1439,7 @@ health:
     orphans:
       from: [orphans, no-orphans]
       cost: An orphan may be the last copy of its rows. Muster refuses a stop and a roll.
-      remedy: Do not drop it unchecked. Follow the vendor's "Understanding Orphaned Partitions".
+      remedy: Do not drop an orphan before you have checked it. Follow the vendor's "Understanding Orphaned Partitions".
     unbalanced:
       from: [balance-needed, partitions-balanced]
       # A drained leaf may attach itself after a boot. It should lead no partition until its return, which rebalances.
@@ -1437,7 +1474,9 @@ identity:
       rule: data-vanished,
     }
   replication:
-    { is: '@running && @me.role in ["master", "aggregator", "leaf"] ? @me.role : unknown("it does not tell its role")' }
+    {
+      is: '@running && @me.role in ["master", "aggregator", "leaf"] ? @me.role : unknown("it does not report its role")',
+    }
 
 writers:
   on: { roles: [master-aggregator, child-aggregator] }
@@ -1481,7 +1520,7 @@ notes:
       let:
         isCompared: "@isAwaited && has(baseline.pipelines)"
         new: "@failedPipelines.filter(name, !@isCompared || !(name in baseline.pipelines.failed))"
-        since: '@isCompared ? "that were not before" : "(their earlier state is not known)"'
+        since: '@isCompared ? "since the stop" : "(their earlier state is not known)"'
       cases:
         - { when: "!@running", then: "[]" }
         - when: size(@new) > 0
@@ -1490,7 +1529,7 @@ notes:
             when: 'has(pipelines.rights) && pipelines.rights.exists(r, r.privilege_type == "SHOW PIPELINE")',
             then: "[]",
           }
-      otherwise: 'unknown("the SQL user " + option.sqlUser + " was not seen to have SHOW PIPELINE on all databases")'
+      otherwise: 'unknown("the SQL user " + option.sqlUser + " may lack the SHOW PIPELINE privilege on all databases")'
   clients:
     verbs: [ok-to-stop]
     says:
@@ -1504,7 +1543,7 @@ notes:
     unless: holdAutostart
     says: >-
       unit.UnitFileState == "enabled"
-      ? ["is on a host whose " + option.autostartUnit + " would start it at boot, in no order. --hold-autostart disables that unit until the next start"] : []
+      ? ["is on a host whose " + option.autostartUnit + " would start it at boot, out of order. --hold-autostart disables that unit until the next start"] : []
   no-snapshot:
     verbs: [stop, restart]
     when: snapshot
@@ -1525,8 +1564,8 @@ notes:
     verbs: [start, stop, restart]
     on: { roles: [master-aggregator] }
     says: >-
-      @leavesLeftOut.map(p, "will find " + p.node.name +
-      " away once it runs: it promotes the replicas of that leaf's partitions, their databases are degraded, and when the leaf is back they move again")
+      @leavesLeftOut.map(p, "will run without " + p.node.name +
+      ", and promote the replicas of that leaf's partitions. Their databases are degraded until the leaf is back, and then the partitions move again")
 
 layout:
   toldBy: [master-aggregator]
@@ -1557,7 +1596,7 @@ discovery:
         size(@aggregators) == 0 || n.id != @aggregators[0].id ? [] :
         (leaves.rows + aggregators.rows).map(row, @endpoint)
     is: >-
-      @found.exists(n, n.role == "unknown") ? unknown("a stopped node does not tell its role") :
+      @found.exists(n, n.role == "unknown") ? unknown("a stopped node does not report its role") :
       @found.map(n, {"roles": dyn([@role]), "id": dyn(n.id), "port": dyn(n.port), "members": dyn(@known)})
   enabledUnits: 'unit.UnitFileState == "enabled" ? [option.autostartUnit] : []'
   asks:
@@ -1574,7 +1613,7 @@ discovery:
       says: memsqld runs, but memsqlctl lists no node. If this installation has a memsqlctl.hcl of its own, pin its path as toolConfig
     - for: password
       probe: login
-      says: The option sqlUser names that user, root by default. If the user must connect with TLS, also pin tlsCa
+      says: This is the password of the user that the option sqlUser names, root by default. If the user must connect with TLS, also pin tlsCa
     - { for: tls, probe: login }
 
 risks:
@@ -1596,7 +1635,7 @@ risks:
     skipping: { roles: [master-aggregator] }
     during: [stop]
     says: >-
-      if the master still runs, it takes each leaf that stops for a failure: partitions fail over, and databases go offline
+      if the master still runs, it treats each leaf that stops as failed: partitions fail over, and databases go offline
     codes: [child-stopped-under-master, leaf-stopped-under-aggregator, failover, database-offline]
   leaf-stopped-under-aggregator:
     skipping: { roles: [child-aggregator] }
@@ -1629,7 +1668,7 @@ shortcuts:
     cost: "the next start takes longer, because it replays the whole log since the last snapshot"
   no-repair:
     overrides: [orphans, redundancy-needed, balance-needed]
-    cost: "orphan, unpaired or unbalanced partitions are left for after the next start"
+    cost: "orphan partitions, missing replicas and unbalanced partitions are not repaired before the stop, and remain after the next start"
   degraded:
     overrides: [not-online]
     cost: "the cluster stops with a node missing, and partitions may move at the next start"
@@ -1643,7 +1682,7 @@ boot:
   units: [{ unit: "{autostartUnit}" }]
   starters: [memsqlctl start-node, sdb-admin start-node, memsql-admin start-node, memsqld_safe, memsqld --defaults-file]
   except: [singlestoredb-studio, memsql-studio]
-  risk: each host starts its nodes in no order, and a master that starts before the leaves have recovered fails their partitions over
+  risk: each host starts its nodes regardless of the cluster's order, and a master that starts before the leaves have recovered fails their partitions over
 
 procedures:
   stop:
@@ -1661,19 +1700,19 @@ procedures:
         on: { roles: [master-aggregator] }
         when: snapshot
         do: sync-replicas
-        why: "the replicas recover too"
+        why: "replica partitions also replay their logs at the next start, so they need a snapshot too"
         source: T
       - phase: Hold autostart
         when: holdAutostart
         do: hold-autostart
         within: 1m
-        why: "a host that boots meanwhile would start its nodes in no order"
+        why: "a host that boots meanwhile would start its nodes out of order"
         source: "[inferred]"
       - phase: Master aggregator
         on: { roles: [master-aggregator] }
         do: stop-node
         within: 10m
-        why: "with the master running, a leaf that stops is a failure: failover, moved partitions, or databases offline"
+        why: "the master stops first, because it would treat a leaf that stops as failed: partitions would fail over and move, or databases go offline"
         source: D1
       - phase: Child aggregators
         on: { roles: [child-aggregator] }
@@ -1687,7 +1726,7 @@ procedures:
         do: check-no-aggregator
         until: stopped
         within: 5m
-        why: "a node that cannot be checked counts as running"
+        why: "no leaf may stop while an aggregator runs, and one that cannot be checked counts as running"
         source: D2
       - phase: Leaves
         on: { roles: [leaf] }
@@ -1703,14 +1742,14 @@ procedures:
         owing: autostart
         do: restore-autostart
         within: 1m
-        why: "a stop switched it off"
+        why: "an earlier stop disabled the unit that starts the nodes at boot"
         source: "[inferred]"
       - phase: Leaves
         on: { roles: [leaf] }
         do: start-node
         mode: parallel
         within: 10m
-        why: "first: recovery takes longest"
+        why: "leaves start first, because their recovery takes longest"
         source: U1
       - phase: Leaves recovered
         on: { roles: [leaf] }
@@ -1750,7 +1789,7 @@ procedures:
         do: check-online
         until: up
         within: 1h
-        why: "partitions are attached after attach_rebalance_delay_seconds, which starts again when a node changes; a leaf that was detached by hand needs ATTACH LEAF"
+        why: "partitions are attached after attach_rebalance_delay_seconds, a delay that restarts whenever a node changes state; a leaf that was detached by hand needs ATTACH LEAF"
         source: "3-12; R"
       - phase: As found
         on: { roles: [master-aggregator] }
@@ -1772,7 +1811,7 @@ procedures:
         owing: attachment
         do: rebalance
         within: 2h
-        why: "the leaf that was detached leads its share of the partitions again; only while every leaf is online"
+        why: "the leaf that was detached gets its share of the master partitions back. This is done only if every leaf is online"
         source: "ATTACH LEAF"
       - phase: Balanced
         on: { roles: [leaf] }
@@ -1787,7 +1826,7 @@ procedures:
         do: check-partitions
         until: counted
         within: 5m
-        why: "in this order no partition moves and nothing fails over; the result is reported"
+        why: "a start in this order should move no partition and cause no failover, so both are counted and reported"
         source: "Everything stays online"
   restart: { parts: [stop, start] }
   roll:
@@ -1816,7 +1855,7 @@ procedures:
         do: detach-leaf
         requires: [master-online, leaf-floor, last-copy, no-orphans, partitions-balanced]
         within: 30m
-        why: "a detach promotes the replicas first. The master treats a leaf that stops without one as failed"
+        why: "a detach promotes the replicas first. The master treats a leaf that stops without being detached as failed"
         source: W
       - phase: Stop
         on: { roles: [leaf] }
@@ -1824,7 +1863,7 @@ procedures:
         inGroup: parallel
         requires: [still-detached]
         within: 15m
-        why: "it serves nothing now"
+        why: "a detached leaf serves no queries"
         source: W
       - phase: Stop
         on: { roles: [child-aggregator] }
@@ -1845,7 +1884,7 @@ procedures:
           do: start-node,
           inGroup: parallel,
           within: 10m,
-          why: "it recovers from its own disk",
+          why: "the node recovers from its own disk",
           source: W,
         }
       - phase: Recovered
@@ -1865,14 +1904,14 @@ procedures:
         do: check-settled
         until: settled
         within: 2h
-        why: "the engine waits attach_rebalance_delay_seconds, and starts again when a node changes"
+        why: "SingleStore waits for attach_rebalance_delay_seconds, a delay that restarts whenever a node changes state"
         source: R
       - phase: Rebalance
         on: { roles: [leaf] }
         do: rebalance
         inGroup: once
         within: 2h
-        why: "it leads its share of the partitions again; only while every leaf is online"
+        why: "the leaf gets its share of the master partitions back. This is done only if every leaf is online"
         source: "ATTACH LEAF"
       - phase: Balanced
         on: { roles: [leaf] }

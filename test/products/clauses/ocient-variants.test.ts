@@ -17,8 +17,8 @@ import {
 } from "./ocient-changes.ts";
 import { testVariants } from "./test-cases.ts";
 
-const NOT_READY = "no: not ready yet";
-const TOO_YOUNG = "no: started without Muster less than";
+const NOT_READY = "no: no successful start logged yet";
+const TOO_YOUNG = "no: started outside Muster less than";
 /** Its unit has started at 18:57:57, 30 seconds ago. */
 const YOUNG = { age: { processes: { seconds: 30 } } };
 const loggedAt = (time: string): Change => ({
@@ -71,7 +71,7 @@ await testVariants("ocient", ocientScene({ text: OC_FOUR }), {
 
     ["f-1", { ...HAD_STATISTICS, stats: { status: 503 }, option: { statistics: false } }, "yes."],
     ["f-1", { ...HAD_STATISTICS, stats: { status: null } }, `${NO_STATISTICS} refuses the connection`],
-    ["f-1", { ...HAD_STATISTICS, stats: { body: "[]" } }, `${NO_STATISTICS} answers HTTP 200 without statistics`],
+    ["f-1", { ...HAD_STATISTICS, stats: { body: "[]" } }, `${NO_STATISTICS} answers HTTP 200 without drive statistics`],
     ["f-1", { baseline: { statistics: true }, stats: { status: 503 } }, `${NO_STATISTICS} answers HTTP 503`],
     ["f-1", { ...startedAt(400), stats: { status: 503 } }, `${NO_STATISTICS} answers HTTP 503`],
     ["f-1", { ...startedAt(400), baseline: { statistics: false }, stats: { status: 503 } }, NO_STATISTICS],
@@ -120,7 +120,7 @@ await testVariants("ocient", ocientScene({ text: OC_FOUR }), {
     ["s-1", NO_RIGHT, "yes, but not checked: other users' queries, because it is not confirmed"],
   ],
   "conditions.idle": [
-    ["s-1", NO_RIGHT, `${HIDDEN} (sys.privileges shows no such grant to it)`],
+    ["s-1", NO_RIGHT, `${HIDDEN} (sys.privileges shows no such grant)`],
     ["s-1", { option: { database: "shop" } }, `${HIDDEN} (the option database is not system)`],
     ["s-1", { rights: { queries: false, error: "denied" } }, `${HIDDEN} (sys.privileges cannot be read: denied)`],
   ],
@@ -128,7 +128,11 @@ await testVariants("ocient", ocientScene({ text: OC_FOUR }), {
 
   "rules.one-role": [["f-1", { declared: ALL_IN_ONE }, "yes."]],
   "rules.parity-width": [
-    ["f-1", { option: { parityWidth: -1 } }, "no: f-1 is one of 1 Foundation nodes, which cannot have the parityWidth"],
+    [
+      "f-1",
+      { option: { parityWidth: -1 } },
+      "no: f-1 is one of 1 Foundation nodes, which cannot have a parity width of",
+    ],
     [
       "f-1",
       { option: { parityWidth: 2 }, declared: { "s-2": { roles: ["foundation"] }, "l-1": { roles: ["foundation"] } } },

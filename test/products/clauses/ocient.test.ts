@@ -26,7 +26,7 @@ await testCases("ocient", ocientScene({ text: OC_FOUR }), {
     ["s-1", {}, "yes"],
     ["f-1", startedAt(400), "yes"],
     ["f-1", { rolehostd: { active: "deactivating" } }, "no: rolehostd is deactivating (running)"],
-    ["f-1", startedAt(877), "no: not ready yet: may be waiting for a majority of administrators"],
+    ["f-1", startedAt(877), "no: no successful start logged yet; it may be waiting for a majority of administrators"],
     ["s-1", { port: CLOSED }, "no: SQL port closed"],
     ["f-1", { stats: { status: 503 } }, "yes"],
     [
@@ -89,7 +89,7 @@ await testCases("ocient", ocientScene({ text: OC_FOUR }), {
   "conditions.lat-up.failed": [
     ["l-1", { lat: NO_UNIT }, "yes"],
     ["l-1", { lat: { ...FAILED, result: "oom-kill" } }, "hopeless: LAT failed (oom-kill)"],
-    ["l-1", { lat: DOWN }, "hopeless: LAT has ended"],
+    ["l-1", { lat: DOWN }, "hopeless: LAT has exited"],
     ["l-1", { lat: RESTARTING }, "no: LAT is activating"],
     ["l-1", { lat: { ...RESTARTING, restarts: 1 } }, "hopeless: LAT failed again (exit-code)"],
   ],
@@ -116,7 +116,7 @@ await testCases("ocient", ocientScene({ text: OC_FOUR }), {
     ["s-1", { rights: undefined }, "unknown: s-1 was not checked (rights)"],
   ],
   "conditions.idle": [
-    ["s-1", segments("REBUILDING"), "no: a rebuild runs"],
+    ["s-1", segments("REBUILDING"), "no: a rebuild is running"],
     ["s-1", { rights: { queries: false } }, "no: Muster cannot see other users' queries"],
   ],
   "conditions.pipelines-running": [
@@ -164,12 +164,12 @@ await testCases("ocient", ocientScene({ text: OC_FOUR }), {
     [
       "f-1",
       { option: { parityWidth: 2 } },
-      "no: f-1 is one of 1 Foundation nodes, which cannot have the parityWidth 2",
+      "no: f-1 is one of 1 Foundation nodes, which cannot have a parity width of 2",
     ],
     [
       "f-1",
       { option: { parityWidth: 0.5 } },
-      "no: f-1 is one of 1 Foundation nodes, which cannot have the parityWidth 0.5",
+      "no: f-1 is one of 1 Foundation nodes, which cannot have a parity width of 0.5",
     ],
   ],
   "rules.managed-system": [
@@ -182,7 +182,7 @@ await testCases("ocient", ocientScene({ text: OC_FOUR }), {
   ],
   "rules.quiescing": [
     ["f-1", {}, "yes"],
-    ["f-1", { rolehostd: { active: "deactivating" } }, "no: f-1 is quiescing: SIGKILL would cut the queries"],
+    ["f-1", { rolehostd: { active: "deactivating" } }, "no: f-1 is quiescing: SIGKILL would abort the queries"],
   ],
   "rules.no-majority": [
     ["s-2", GRACEFUL, "yes"],

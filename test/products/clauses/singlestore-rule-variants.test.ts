@@ -18,7 +18,7 @@ const MASTER_DOWN = onMaster({ cluster: undefined, needs: undefined });
 const without = (...nodes: string[]): Change => ({ node: { without: nodes } });
 const down = (...nodes: string[]): Change => ({ node: { down: nodes } });
 const COPY_DOWN = "no: l1 is left out, and the other copy of a partition may be down too";
-const NOT_ALL_FOUND = "unknown: l1 cannot be checked: the plan's leaves are not all found in SHOW LEAVES";
+const NOT_ALL_FOUND = "unknown: l1 cannot be checked: SHOW LEAVES does not list every leaf of the plan";
 const OTHER_GROUP_DOWN = "no: l1 would be down together with a leaf of the other availability group";
 const UNNUMBERED = { numbers: { numbers: { number: null } } };
 /** The host of l4 lists a second node, which is stopped and whose id begins alike. */
@@ -92,7 +92,7 @@ await testVariants("singlestore", singlestoreScene({ text: FOUR_LEAVES }), {
       onMaster({ ...VOTING, cluster: { aggregators: OFFLINE } }),
       "no: c1 would be down together with another aggregator",
     ],
-    ["c1", MASTER_DOWN, "unknown: c1 cannot be checked: the master did not tell whether consensus_enabled is ON"],
+    ["c1", MASTER_DOWN, "unknown: c1 cannot be checked: the master did not report whether consensus_enabled is ON"],
   ],
   "rules.stray-process": [["l1", {}, "yes."]],
   "rules.data-missing": [
@@ -123,7 +123,11 @@ await testVariants("singlestore", singlestoreScene({ text: FOUR_LEAVES }), {
   ],
   "rules.not-online": [
     ["m1", { ...shown(OFFLINE), retired: ["127.9.9.3:3306"] }, "yes."],
-    ["m1", { ...shown(OFFLINE), retired: ["127.9.9.3:3307"] }, "no: m1 reports as not online: leaf 127.9.9.3:3306"],
+    [
+      "m1",
+      { ...shown(OFFLINE), retired: ["127.9.9.3:3307"] },
+      "no: m1 reports nodes that are not online: leaf 127.9.9.3:3306",
+    ],
     ["m1", { ...shown({ ...OFFLINE, host: "fd00::3" }), retired: ["[fd00::3]:3306"] }, "yes."],
   ],
   "rules.leaf-without-copy": [
@@ -136,7 +140,7 @@ await testVariants("singlestore", singlestoreScene({ text: FOUR_LEAVES }), {
     [
       "l1",
       { ...without("l1", "l3"), ...MASTER_DOWN },
-      "unknown: l1 cannot be checked: the master, which knows the pairs, is down",
+      "unknown: l1 cannot be checked: the master is down, so the leaf pairs cannot be read",
     ],
     ["l1", { ...without("l1", "c1"), ...onMaster(shown()) }, "yes."],
     ["l1", { ...without("l1", "l3"), ...onMaster({ ...shown(), ...SPREAD }) }, "yes."],

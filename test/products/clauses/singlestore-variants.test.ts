@@ -63,11 +63,11 @@ const CHILD_OFFLINE = {
   },
 };
 const UNNUMBERED = { numbers: { numbers: { number: null } } };
-const UNSHOWN = "unknown: SHOW LEAVES does not show it";
+const UNSHOWN = "unknown: SHOW LEAVES does not list it";
 
 await testVariants("singlestore", singlestoreScene({ text: CLUSTER }), {
   "conditions.stopped": [
-    ["l1", twoListed(), "unknown: list-nodes shows several nodes that it could be"],
+    ["l1", twoListed(), "unknown: list-nodes shows several matching nodes"],
     ["l1", { ...twoListed(), declared: { l1: { port: 3306 } } }, "yes."],
     ["l1", { ...twoListed(), declared: { l1: { port: 3307 } } }, "no: memsqld runs"],
     ["l1", { ...twoListed(), declared: { l1: { port: 3308 } } }, "unknown: list-nodes shows no such node"],
@@ -85,12 +85,16 @@ await testVariants("singlestore", singlestoreScene({ text: CLUSTER }), {
     ["l1", besides({ arguments: { config: "/other.cnf" } }), "yes."],
     ["l1", besides({ arguments: { config: "/own.cnf" } }), "no: processes left: memsqld (pid 9)"],
     ["l1", besides({ arguments: { config: "/other.cnf" }, inContainer: true }), "no: processes left"],
-    ["l1", besides({ arguments: { config: null } }), "unknown: the owner of memsqld pid 9 is unknown"],
+    [
+      "l1",
+      besides({ arguments: { config: null } }),
+      "unknown: Muster cannot tell to which node memsqld (pid 9) belongs",
+    ],
     ["l1", { ...CRASHED, processes: { processes: { arguments: { config: null } } } }, "no: processes left"],
     ["l1", { ...CRASHED, processes: { processes: { name: "less" } } }, "yes."],
   ],
   "conditions.connectable": [
-    ["l1", listedAs({ connectable: null }), "unknown: unknown whether it accepts connections"],
+    ["l1", listedAs({ connectable: null }), "unknown: list-nodes does not show whether it accepts connections"],
   ],
   "conditions.recovered": [
     ["l1", { processes: STOPPED.processes }, "yes."],
@@ -101,11 +105,11 @@ await testVariants("singlestore", singlestoreScene({ text: CLUSTER }), {
   "conditions.up": [
     ["c1", listedAs({ recovery: "unknown" }), "unknown: its recovery state is unknown"],
     ["l1", { baseline: { databases: ["sales_9"], awaited: "" } }, "yes."],
-    ["l1", { baseline: { databases: ["sales_9"], awaited: L1_ID } }, "no: sales_9 is missing since the stop"],
+    ["l1", { baseline: { databases: ["sales_9"], awaited: L1_ID } }, "no: sales_9 missing since the stop"],
     [
       "l1",
       { baseline: { databases: ["sales_9"], awaited: "" }, databases: { databases: [] } },
-      "no: sales_9 is missing since the stop",
+      "no: sales_9 missing since the stop",
     ],
     ["m1", { ...summary("offline"), baseline: { healthy: [] } }, "yes."],
     ["m1", { ...summary("offline"), baseline: { healthy: ["hr"] } }, "no: cannot serve hr (offline)"],

@@ -28,28 +28,28 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
     ["l1", STOPPED, "yes"],
     ["l1", { processes: STOPPED.processes }, "no: memsqld runs"],
     ["l1", CRASHED, "no: processes left: memsqld_safe (pid 22002) and memsqld (pid 22003)"],
-    ["l1", { ...STOPPED, ...listedAs({ process: "unknown" }) }, "unknown: whether it runs is not known"],
+    ["l1", { ...STOPPED, ...listedAs({ process: "unknown" }) }, "unknown: list-nodes does not show whether it runs"],
   ],
   "conditions.exiting": [
     ["l1", { ...CRASHED, processes: { processes: { name: "memsqld" } } }, "yes"],
-    ["l1", { processes: { processes: { name: "memsqld" } } }, "no: no memsqld has outlived a stop"],
-    ["l1", CRASHED, "no: no memsqld has outlived a stop"],
-    ["l1", STOPPED, "no: no memsqld has outlived a stop"],
+    ["l1", { processes: { processes: { name: "memsqld" } } }, "no: no memsqld is left over from a stop"],
+    ["l1", CRASHED, "no: no memsqld is left over from a stop"],
+    ["l1", STOPPED, "no: no memsqld is left over from a stop"],
   ],
   "conditions.started conditions.connectable conditions.recovered conditions.attachable conditions.up": [
     ["l1", {}, "yes"],
     ["l1", CRASHED, "no: stopped"],
   ],
   "conditions.started.failed conditions.connectable.failed": [
-    ["l1", STOPPED, "hopeless: stopped: neither memsqld nor memsqld_safe runs"],
+    ["l1", STOPPED, "hopeless: neither memsqld nor memsqld_safe is running"],
     ["l1", { ...STOPPED, unit: { UnitFileState: "enabled" } }, "no: stopped"],
   ],
   "conditions.recovered conditions.attachable conditions.up conditions.settled": [
-    ["l1", STOPPED, "hopeless: stopped, though it was started"],
+    ["l1", STOPPED, "hopeless: it was started, but neither memsqld nor memsqld_safe is running now"],
   ],
   "conditions.as-found conditions.counted": [
     ["m1", {}, "yes"],
-    ["m1", STOPPED, "hopeless: stopped, though it was started"],
+    ["m1", STOPPED, "hopeless: it was started, but neither memsqld nor memsqld_safe is running now"],
   ],
   "conditions.connectable conditions.recovered conditions.attachable conditions.up": [
     ["l1", listedAs({ recovery: "recovery_failed" }), "hopeless: recovery failed"],
@@ -58,10 +58,10 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
     ["m1", {}, "yes"],
     ["l1", listedAs({ connectable: false }), "no: running, not accepting connections yet"],
     ["l1", listedAs({ role: "master" }), "hopeless: it is the master, but the cluster file declares another node"],
-    ["m1", listedAs({ role: "aggregator" }), "hopeless: it is not the master, but the cluster file declares it so"],
+    ["m1", listedAs({ role: "aggregator" }), "hopeless: the cluster file declares it as the master, but it is not"],
   ],
   "conditions.recovered conditions.attachable": [
-    ["l1", listedAs({ connectable: false }), "unknown: it takes no connections"],
+    ["l1", listedAs({ connectable: false }), "unknown: it does not accept connections"],
     ["l1", databases("recovering"), "no: 0/1 databases recovered, sales_0 recovering"],
     ["l1", { ...databases("offline"), baseline: { databases: ["hr_0"] } }, "yes"],
     ["l1", databases("unrecoverable"), "hopeless: sales_0 unrecoverable"],
@@ -72,7 +72,7 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
     ["l1", listedAs({ connectable: false }), "no: running, not accepting connections yet"],
     ["c1", listedAs({ recovery: "recovering" }), "no: not online yet"],
     ["l1", databases("pending"), "no: sales_0 pending"],
-    ["l1", { baseline: { databases: ["sales_0", "sales_9"] } }, "no: sales_9 is missing since the stop"],
+    ["l1", { baseline: { databases: ["sales_0", "sales_9"] } }, "no: sales_9 missing since the stop"],
     ["m1", summary("offline"), "no: cannot serve sales, hr (offline)"],
     [
       "m1",
@@ -125,7 +125,7 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
   ],
   "conditions.leaves-online": [
     ["m1", {}, "yes"],
-    ["m1", leaves("detached"), "no: a leaf is away"],
+    ["m1", leaves("detached"), "no: a leaf is not online"],
   ],
   "conditions.dispensable": [
     ["l1", onMaster({ placement: { status: [partition("master"), partition("replica", L2)] } }), "yes"],
@@ -241,7 +241,7 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
   ],
   "rules.ma-redundancy": [["m1", VOTING, "no: m1 has consensus_enabled = ON: when the master stops"]],
   "rules.not-online": [
-    ["m1", leaves("offline"), "no: m1 reports as not online: leaf 127.9.9.3:3306 offline"],
+    ["m1", leaves("offline"), "no: m1 reports nodes that are not online: leaf 127.9.9.3:3306 offline"],
     ["m1", { ...leaves("offline"), node: { without: ["l1"] } }, "yes"],
   ],
   "conditions.databases-online": [
@@ -259,7 +259,7 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
   ],
   "rules.orphans": [["m1", ORPHAN, "no: m1 has orphan partitions: sales_0 on 127.9.9.3:3306"]],
   "rules.redundancy-needed": [
-    ["m1", { needs: { restore: [{ each: "sales" }] } }, "no: m1 would restore redundancy on sales"],
+    ["m1", { needs: { restore: [{ each: "sales" }] } }, "no: m1 reports missing redundancy in sales"],
     ["m1", { needs: { ...ONE_COPY.needs, restore: [{ each: "sales" }] } }, "yes"],
   ],
   "rules.balance-needed": [["m1", UNBALANCED, "no: m1 reports unbalanced partitions in sales"]],
@@ -314,7 +314,7 @@ await testCases("singlestore", singlestoreScene({ text: CLUSTER }), {
     [
       "m1",
       { work: { rights: [], others: [] } },
-      "unknown: m1 cannot be checked: the SQL user root was not seen to have PROCESS",
+      "unknown: m1 cannot be checked: the SQL user root may lack the PROCESS privilege",
     ],
   ],
   "checks.backup-ends": [["m1", { work: { backups: [WORK] } }, "no: m1 runs a backup of sales"]],

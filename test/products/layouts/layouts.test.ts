@@ -118,11 +118,11 @@ const OCIENT =
 const SINGLESTORE = "cluster: db\nproduct: singlestore\nnodes:\n  l: { roles: [leaf], id: ab, port: 1 }\n";
 
 test.each([
-  [`${OCIENT}options: { parityWidth: 9 }`, "cannot have the parityWidth 9"],
+  [`${OCIENT}options: { parityWidth: 9 }`, "cannot have a parity width of 9"],
   [`${OCIENT}options: { parityWidth: 0.5 }`, "a whole number"],
   [`${OCIENT}parityWidth: 1`, "options: { parityWidth"],
   [`${OCIENT}observeOnly: true`, "agent.yaml"],
-  [`${SINGLESTORE}  m: { roles: [master-aggregator, leaf] }`, "each role is a node of its own"],
+  [`${SINGLESTORE}  m: { roles: [master-aggregator, leaf] }`, "each role is declared as a separate node"],
   [`${SINGLESTORE}  m: { roles: [master-aggregator], host: l, id: AB }`, "the same id or port"],
   [`${SINGLESTORE}  m: { roles: [master-aggregator], host: l, id: cd, port: 1 }`, "the same id or port"],
   [`${SINGLESTORE}  m: { roles: [Master] }`, "did you mean master-aggregator?"],

@@ -86,9 +86,9 @@ test.each([
   ["a statement without rows", raw("OK\n"), "no rows in the output"],
   ["rows that are cut off", raw('[\n    {\n        "query_id": "a"\n'), "cut off"],
   ["a second block that is cut off", raw(`${row({ id: "a" })}\n[\n    {\n        "query_id": "b`), "cut off"],
-  ["rows of something else", raw(row({ colour: "red" })), "no columns of a query: colour"],
-  ["one object", raw('{"query_id": "a"}'), "not arrays of rows"],
-  ["an array with something else in it", raw('[{"query_id": "a"}, 3]'), "not arrays of rows"],
+  ["rows of something else", raw(row({ colour: "red" })), "lacks the columns of sys.queries, and has: colour"],
+  ["one object", raw('{"query_id": "a"}'), "not a JSON list of rows"],
+  ["an array with something else in it", raw('[{"query_id": "a"}, 3]'), "not a JSON list of rows"],
 ])("%s is unreadable", (_, output, reason) => {
   expect(readQueries(output)).toEqual({ ok: false, reason: expect.stringContaining(reason) });
 });

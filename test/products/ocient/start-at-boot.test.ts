@@ -26,7 +26,7 @@ test.each([
 
 test.each([
   [0, ""],
-  [7, "started without Muster less than 10m ago"],
+  [7, "started outside Muster less than 10m ago, and not confirmed ready by its log"],
 ])("a rolehostd with the main pid %i that is not ready is described as %j", (mainPid, value) => {
   const scope = { mark: {}, option: { readyLogGrace: "10m" }, rolehostd: { mainPid } };
   const clause = ready?.all[1];

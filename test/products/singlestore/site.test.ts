@@ -42,7 +42,7 @@ test.each([
   const listed = { aggregators: { rows: [] }, leaves: { rows: [{ host: "a", port: 3307 }] } };
   const probes = { processes: runFrom(FOLDER, "dba"), nodes, ...listed, unit: { UnitFileState } };
   const notes = surveySite(singlestore, { a: { probes } }).clusters.flatMap((one) => one.notes);
-  expect(/in no order.*On a: systemctl disable memsql.service/.test(notes.join())).toBe(warns);
+  expect(/regardless of the cluster's order.*On a: systemctl disable memsql.service/.test(notes.join())).toBe(warns);
 });
 
 test.each([

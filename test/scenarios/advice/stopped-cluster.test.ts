@@ -183,7 +183,7 @@ test("a graceful stop is refused while the SQL nodes cannot list queries without
   await site.pass(60_000);
   for (const verb of ["stop", "restart"])
     expect(await site.exits(3, `plan ${verb} db --graceful`)).toMatch(
-      /list of queries, which cannot be true without f1/,
+      /no running queries, which cannot be true without f1/,
     );
   await site.exits(0, "plan stop db");
   await site.apply(site.stage.scene.text.replace(/^options: \{/m, "options: { graceful: true,"));

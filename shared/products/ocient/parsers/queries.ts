@@ -24,7 +24,7 @@ export function readQueries(raw: RawOutput): ParseResult<Queries> {
   );
   if (other < 0) return { ok: true, value: { queries } };
   const columns = Object.keys(read.value.rows[other] ?? {}).join(", ");
-  return { ok: false, reason: `these are no columns of a query: ${columns.slice(0, 200)}` };
+  return { ok: false, reason: `the output lacks the columns of sys.queries, and has: ${columns.slice(0, 200)}` };
 }
 
 function queryOf(row: DataRow): RunningQuery {

@@ -41,7 +41,7 @@ export function readRows(raw: RawOutput): ParseResult<Rows> {
       : no(`no rows in the output: ${firstOutputLine(raw)}`);
   }
   const rows = values.every(Array.isArray) ? dataRows(values.flat()) : null;
-  return rows === null ? no("its output is not arrays of rows") : { ok: true, value: { rows } };
+  return rows === null ? no("its output is not a JSON list of rows") : { ok: true, value: { rows } };
 }
 
 /** Printed on stdout below the rows with options -u and -t. */
@@ -55,10 +55,10 @@ const ERROR = /^(?:\S+ )?error:/i;
 
 /** sysexits.h, as the command uses it. */
 const EXITS = new Map([
-  [64, "usage"],
+  [64, "a usage error"],
   [65, "an SQL or login error"],
   [69, "no connection"],
-  [71, "an error of the system"],
+  [71, "an operating system error"],
   [74, "an I/O error"],
 ]);
 

@@ -13,7 +13,7 @@ import type { formats } from "../results.ts";
 /** Null if there is no JSON in the output. `key` holds the rows; the tool writes null for an empty list. */
 export function jsonRows(stdout: string, key: string): ParseResult<DataRow[]> | null {
   const { values, broken } = jsonInText(stdout);
-  if (broken) return { ok: false, reason: "its JSON is cut off, or none" };
+  if (broken) return { ok: false, reason: "its output is cut off, or is not valid JSON" };
   if (values.length === 0) return null;
   if (values.length > 1)
     return { ok: false, reason: `it printed ${values.length} JSON values, where one was expected` };

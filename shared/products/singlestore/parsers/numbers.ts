@@ -18,7 +18,7 @@ export function readNumbers(raw: RawOutput): ParseResult<NodeNumbers> {
   if (raw.exit !== 0) return { ok: false, reason: `it exited with ${raw.exit}: ${firstOutputLine(raw)}` };
   const json = jsonRows(raw.stdout, "nodes");
   if (json === null)
-    return { ok: false, reason: `no JSON in the output, and tables tell no numbers: ${firstOutputLine(raw)}` };
+    return { ok: false, reason: `no JSON in the output, and only JSON has the node IDs: ${firstOutputLine(raw)}` };
   if (!json.ok) return json;
   const numbers = json.value.flatMap((row) => {
     const cells = new Map(Object.entries(row).map(([key, cell]) => [squashed(key), textOf(cell)]));

@@ -19,7 +19,7 @@ export function readRuledTable(text: string, key: string, ownColumn = key): Pars
   const [table] = tables;
   if (table === undefined) return null;
   if (tables.length > 1) return { ok: false, reason: `it printed ${tables.length} lists, where one was expected` };
-  if (!table.closed) return { ok: false, reason: "the table is cut off: its closing rule is missing" };
+  if (!table.closed) return { ok: false, reason: "the table is cut off: its bottom border is missing" };
   const rows: Map<string, string>[] = [];
   for (const cells of table.body) {
     if (cells.length !== table.columns.length)

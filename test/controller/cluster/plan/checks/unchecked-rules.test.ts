@@ -61,7 +61,7 @@ test("SingleStore: an unread master, version or leaf does not pass", () => {
   };
   const sources = [rules["voting-members"]?.passes, checks?.["tool-version"]?.passes, notes["partitions-unread"]?.says];
   expect(sources.map((source) => evaluate(source ?? "", scope))).toMatchObject([
-    { known: false, reason: expect.stringContaining("the master did not tell") },
+    { known: false, reason: expect.stringContaining("the master did not report") },
     { known: false, reason: expect.stringContaining("names no version") },
     { value: [expect.stringContaining("has not checked its partitions")] },
   ]);

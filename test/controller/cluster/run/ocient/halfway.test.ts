@@ -261,7 +261,7 @@ describe("what goes wrong", () => {
     await scene.fleet.pass(2_467_000);
     const { notes } = await scene.fleet.plan("stop");
     expect(notes.join("\n")).toContain(
-      'SIGKILL kills 1 query (oldest 00:41:07, report@system: "SELECT region, count(*) FROM sales.ord..") and 1 load. ' +
+      'SIGKILL would kill 1 query (oldest 00:41:07, report@system: "SELECT region, count(*) FROM sales.ord..") and 1 load. ' +
         "--graceful would wait for them: at most 3 h 30 min (7 nodes x 30m)",
     );
   });

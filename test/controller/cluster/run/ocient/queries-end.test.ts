@@ -27,7 +27,7 @@ test("the pause names the query, and the only SQL node cancels it once a person 
   expect(listChoices(run)).toEqual(["resume", "onHeld=cancel", "onHeld=kill", "queries-ended", "abort"]);
   const view = { run, definition: ocient, observations: emptyObservations(), now: 0 };
   const lines = run.phases.flatMap((phase, index) => (phase.state === "begun" ? stepViews(view, phase, index) : []));
-  expect(lines).toMatchObject([{ says: expect.stringMatching(/^waits for an empty list of queries/) }]);
+  expect(lines).toMatchObject([{ says: expect.stringMatching(/^waits for no running queries/) }]);
   expect(scene.begun()).toEqual([]);
   await fleet.ask({ do: "resume", who: "ann", accept: ["onHeld=cancel"] });
   expect((await fleet.settled()).status).toMatchObject({ how: "done" });

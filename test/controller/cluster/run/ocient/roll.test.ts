@@ -79,7 +79,7 @@ describe("a roll", () => {
     const refused = await refusedBy(scene, "roll", { nodes: ["s-1"] });
     expect(refused).toEqual([
       "administrator-floor: s-1 needs a majority of the declared administrators ready without it: 0 of 1 qualify, 1 needed",
-      "another-sql: s-1 needs another SQL node to redirect to: 0 of 1 qualify, 1 needed",
+      "another-sql: s-1 needs another SQL node to take its clients: 0 of 1 qualify, 1 needed",
     ]);
     await done(scene, "roll", { nodes: ["s-1"], overrides: ["administrator-floor", "another-sql:s-1"] });
     expect(scene.begun()).toEqual(cycle("s-1"));
@@ -211,7 +211,7 @@ describe("a quiesce", () => {
     const { status } = await scene.fleet.settled();
     const verdict = status.is === "ended" ? status.verdict : "";
     const seen = scene.fleet.events().flatMap((event) => (event.type === "step-seen" ? [event.evidence] : []));
-    expect(seen.join("; ")).toContain("FORCED: systemd killed it at its quiesce limit");
+    expect(seen.join("; ")).toContain("FORCED: systemd killed it at its stop timeout");
     expect(verdict).toContain("FORCED");
   });
 });

@@ -60,7 +60,7 @@ test("the remedies work for a node that a person has quiesced", async () => {
   void hosts.call("f-1", "systemctl", "stop", "--no-block", "rolehostd");
   await fleet.pass(1_000);
   expect(await refusals()).toContainEqual(
-    expect.objectContaining({ passesWhen: expect.stringContaining("CANCEL it") }),
+    expect.objectContaining({ passesWhen: expect.stringContaining("CANCEL that query by hand") }),
   );
   void hosts.call("s-1", "pyocient", "ocient://s-1/system", `CANCEL '${hosts.world.queries[0]?.id}'`);
   await fleet.pass(10_000);

@@ -85,7 +85,7 @@ test.each([
     await fleet.journalled(name, (event) => event.type === "phase-began" && event.phase === index);
     fleet.host(node).losePower(20_000);
     await fleet.pass(90_000);
-    const reason = expect.stringContaining("stopped, though it was started");
+    const reason = expect.stringContaining("it was started, but neither memsqld nor memsqld_safe is running now");
     expect(fleet.log.at(-1)?.event).toMatchObject({ type: "paused", rule: "blocked", node, reason });
     await fleet.ask({ do: "abort", who: "ann", reason: "rebooted" });
     await fleet.settled();
@@ -100,7 +100,7 @@ test.each(["l2", "m1"])("a start pauses if %s loses its power between its comman
   await fleet.journalled("its end", (event) => event.type === "command-ended" && event.id.includes(node));
   fleet.host(node).losePower(20_000);
   await fleet.pass(90_000);
-  const reason = expect.stringContaining("neither memsqld nor memsqld_safe runs");
+  const reason = expect.stringContaining("neither memsqld nor memsqld_safe is running");
   expect(fleet.log.at(-1)?.event).toMatchObject({ type: "paused", node, reason });
   await fleet.ask({ do: "retry", who: "ann", node });
   await fleet.settled();

@@ -49,7 +49,7 @@ describe("without a leaf", () => {
     const scene = singlestoreScene({ text: WH_PROD });
     const { refused, notes } = await scene.fleet.plan("restart", { without: ["leaf-1"] });
     expect(refused).toEqual([]);
-    expect(notes.join("\n")).toMatch(/will find leaf-1 away once it runs: it promotes the replicas/);
+    expect(notes.join("\n")).toMatch(/will run without leaf-1, and promote the replicas/);
   });
 
   test("two leaves of different pairs may be left out, two of the same pair may not", async () => {

@@ -38,7 +38,7 @@ describe("memsql-admin lists the whole cluster, with one port on every host", ()
   test("hosts that are listed by address need `member`, or ports that do not repeat", async () => {
     const planWith = (text: string) => listRefusals(singlestoreScene({ text, faults: BY_ADDRESS }), "stop");
     const numbered = (key: string) => [1, 2, 3].reduce((text, n) => text.replace("port: 3306", `${key}${n}`), TOOLBOX);
-    expect(await planWith(TOOLBOX)).toContain("several nodes that it could be: declare its id");
+    expect(await planWith(TOOLBOX)).toContain("several matching nodes: in the cluster file, set its id");
     expect(await planWith(numbered("member: 127.9.9."))).toBe("");
     expect(await planWith(numbered("port: 331"))).toBe("");
     expect(await planWith(numbered("member: 127.9.9.1"))).toContain("shows no such node");

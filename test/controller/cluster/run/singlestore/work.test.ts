@@ -57,7 +57,7 @@ test.each([
   ["roll", ["l2"]],
 ])("a %s names only the pipelines that failed during it", LONG, async (verb, nodes) => {
   const scene = createScene(WH_PAIR, "l2:pipeline-fails");
-  expect(await done(scene, verb, { nodes })).toContain("PIPELINES IN ERROR that were not before: sales.orders");
+  expect(await done(scene, verb, { nodes })).toContain("PIPELINES IN ERROR since the stop: sales.orders");
   expect(await done(scene, verb, { nodes })).not.toMatch(/pipeline/i);
 });
 
