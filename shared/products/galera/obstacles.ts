@@ -78,6 +78,6 @@ async function tryKeys(host: InspectedHost, { command, settings }: Configuration
   if (exit === 0) return [];
   const [error = `the server exited with ${exit}`] = parseErrors(stderr);
   if (!stderr.includes("Plugin 'file_key_management'"))
-    throw new Error(`its encryption keys could not be tried: ${error}`);
+    throw new Error(`its encryption keys could not be checked: ${error}`);
   return [`its encryption keys cannot be loaded (${error})`];
 }

@@ -23,63 +23,93 @@ servers:
       givenLog: [--log-error, --log_error]
 
 options:
-  newCluster: { type: path, default: /usr/bin/galera_new_cluster, decidedBy: host, why: "starts the first member" }
+  newCluster:
+    type: path
+    default: /usr/bin/galera_new_cluster
+    decidedBy: host
+    why: "the path of galera_new_cluster, which bootstraps the first member"
   agent:
-    {
-      type: path,
-      default: /usr/bin/muster-agent,
-      decidedBy: host,
-      why: "bootstraps a unit that newCluster does not suit",
-    }
+    type: path
+    default: /usr/bin/muster-agent
+    decidedBy: host
+    why: "the path of muster-agent, which runs the bootstrap, also for a unit that galera_new_cluster cannot start"
   recovery:
     type: path
     default: /usr/bin/galera_recovery
     found: '[found.db.home + "/galera_recovery", "/usr/bin/galera_recovery"]'
-    why: "recovers the last committed seqno"
+    why: "the path of galera_recovery, which recovers the last committed seqno after a crash"
   server:
-    { type: path, default: "", found: found.db.program, why: "mariadbd; the checks look for its name in the unit" }
+    type: path
+    default: ""
+    found: found.db.program
+    why: "the path of mariadbd. The checks before a stop look for this program's name in the unit's command"
   serverFlags:
     type: text
     pattern: "( ?--(defaults-(file|extra-file|group-suffix)|loose-datadir)=[A-Za-z0-9._/-]+)*"
     default: ""
     found: "@flags"
-    why: "those of the unit that select its configuration and data"
-  unit: { default: mariadb, why: "its name in the packages" }
-  user: { type: user, default: mysql, decidedBy: host, found: found.db.user, why: "runs MariaDB, and owns its files" }
+    why: "the flags in the unit's command that select the server's option files and data folder. Muster passes them to galera_recovery"
+  unit: { default: mariadb, why: "the systemd unit of MariaDB; the default is its name in the packages" }
+  user:
+    type: user
+    default: mysql
+    decidedBy: host
+    found: found.db.user
+    why: "the account that runs MariaDB and owns its files"
   state:
     type: path
     default: /var/lib/mysql/grastate.dat
     found: '(has(@set.stateFolder) ? @set.stateFolder : @dataFolder) + "/grastate.dat"'
-    why: "holds the seqno of a stopped member"
+    why: "the path of grastate.dat, which holds the seqno of a stopped member"
   log:
     type: path
     default: /var/log/mysql/error.log
     decidedBy: host
     found: '@set.log.startsWith("/") ? @set.log : @dataFolder + "/" + @set.log'
-    why: "`log_error`, if set; a pause quotes it"
-  port: { type: port, default: 3306, found: "@possiblePorts.filter(p, p == @set.port)[0]", why: "SQL" }
+    why: "MariaDB's error log (`log_error`), if it has one. Muster quotes errors from it when a run pauses"
+  port:
+    type: port
+    default: 3306
+    found: "@possiblePorts.filter(p, p == @set.port)[0]"
+    why: "the port on which MariaDB accepts SQL connections"
   galeraPort:
     type: port
     default: 4567
     found: "@possiblePorts.filter(p, p == @set.galeraPort)[0]"
-    why: "port for traffic between members"
-  address: { type: address, port: port, why: "where it listens; with any but 127.0.0.1 the login uses the socket" }
+    why: "the port for replication between the members"
+  address:
+    type: address
+    port: port
+    why: "the address on which MariaDB listens. If it is not 127.0.0.1, Muster logs in through the Unix socket"
   socket:
     type: path
     default: ""
     decidedBy: host
     found: found.db.processes[0].sockets
-    why: "its Unix socket, where root logs in unless passwordFile exists"
-  sqlUser: { type: text, pattern: "[A-Za-z0-9_]+", default: muster, why: "reads the state of the cluster" }
-  passwordFile: { type: path, default: /etc/muster/galera.password, decidedBy: host, why: "its password" }
+    why: "MariaDB's Unix socket. Muster logs in there as root unless `passwordFile` exists"
+  sqlUser:
+    type: text
+    pattern: "[A-Za-z0-9_]+"
+    default: muster
+    why: "the SQL user as which Muster reads the state of the cluster"
+  passwordFile:
+    type: path
+    default: /etc/muster/galera.password
+    decidedBy: host
+    why: "the file with the password of `sqlUser`"
   settings:
     type: path
     default: ""
     found: "has(@set.config) ? @set.config : @set.configExtra"
-    why: "an option file, or a folder of them, outside the usual places in /etc"
-  otherUnits: { type: names, default: [], why: "services on these hosts that run an unrelated mariadbd or mysqld" }
+    why: "an option file, or a folder of them, outside the usual places in /etc. Muster watches it for changes that need a restart"
+  otherUnits:
+    type: names
+    default: []
+    why: "other systemd units on these hosts that run an unrelated mariadbd or mysqld, whose processes Muster ignores"
   othersWithin:
-    { type: duration, default: 10m, why: "how long a roll waits before each member for the others to be Synced" }
+    type: duration
+    default: 10m
+    why: "how long a roll waits, before it stops a member, for the other members to be Synced"
   backupWithin: { type: duration, default: 30m, perRun: true, why: "how long a stop waits for a backup" }
 
 endpoints:
@@ -241,7 +271,7 @@ values:
   remedy:
     cases:
       - when: '@component == "non-Primary"'
-        then: '": it has no quorum and refuses queries. Reconnect it to the others; if no member is Primary, muster restart"'
+        then: '": it has no quorum and refuses queries. Reconnect it to the others; if no member is Primary, run muster restart"'
       - when: '@component == "Disconnected"'
         then: '": it has left the cluster. MariaDB''s log says why; restart its unit to rejoin"'
       - { when: '@ready == "OFF"', then: '": wsrep_ready is OFF, so it refuses queries until it is Synced"' }
@@ -295,7 +325,7 @@ values:
       - { when: saved.seqno != "-1", then: double(saved.seqno) }
       - { when: "!@down", then: 'unknown("its unit is " + unit.active + ", so its seqno cannot be recovered")' }
       - { when: recovered.uuid == saved.uuid && recovered.seqno >= 0.0, then: recovered.seqno }
-    otherwise: unknown("its data hold no position in the cluster that grastate.dat names")
+    otherwise: unknown("its data has no seqno for the cluster that grastate.dat names")
 
 tellsTasks:
   port: option.port
@@ -316,7 +346,7 @@ conditions:
     all:
       - unit-active
       - that: "!@down || size(@servers) == 0"
-        else: '@pids + " runs without it: end that process"'
+        else: '@pids + " runs outside the unit: end that process"'
       # A donor serves, also while it catches up afterwards as Joined. A joiner is not ready before it is Synced.
       - that: '@serves && (@state in ["Synced", "Donor/Desynced"] || @state == "Joined" && @ready == "ON")'
         says: '@state + ", cluster of " + @size'
@@ -327,7 +357,7 @@ conditions:
         passesWhen: wsrep_on is ON, wsrep_provider is set, and {unit} was restarted. Rows written there meanwhile are on no other member, so save them first
       - that: unit.active == "active" && @state == "Inconsistent"
         says: '"it is Inconsistent: it could not apply a write, and left the cluster"'
-        passesWhen: it has a new copy. Save what you need of its data; then, while another member is Primary, systemctl restart {unit}
+        passesWhen: it has received a full state transfer. Save what you need of its data; then, while another member is Primary, systemctl restart {unit}
       - that: unit.active == "active" && @rejects
         says: '"it rejects queries (wsrep_reject_queries)"'
         passesWhen: SET GLOBAL wsrep_reject_queries = NONE was run there
@@ -385,7 +415,7 @@ bindings:
       # grastate.dat alone does not show it: after a crash in a schema change it names no cluster, on what may be the newest copy.
       empty: "@nameless && recovered.uuid == saved.uuid"
       whileRunning: true
-      byHand: no higher seqno; where grastate.dat says -1, the number behind the colon that galera_recovery prints counts
+      byHand: no higher seqno; where grastate.dat says -1, use the number that galera_recovery prints after the colon
 
 requirements:
   nobody-serves:
@@ -419,7 +449,7 @@ tolerances:
       cases:
         - { when: '@total == ""', then: 'unknown("it reports no wsrep_cluster_weight")' }
         - when: int(@size) != @seenUp && size(@members) != @seenUp
-          then: unknown("the members of its component are not those that were seen up")
+          then: unknown("the members of its component differ from those that Muster sees up")
         - { when: "@own == 0", then: "@seenUp" }
       otherwise: (int(@total) - 1) / 2 / @own
     note: This counts members that crash at the same time, by their pc.weight.
@@ -452,15 +482,15 @@ rules:
       is: '@component != "Primary" || peers.filter(p, @isPrimary).all(p, p.wsrep.members.exists(m, wsrep.members.exists(own, own.name == m.name)))'
     unknown: pass # a member that is down, or has no primary component, does not tell
     says: '"is in a cluster of " + wsrep.members.map(m, m.name).join(", ") + ", and other members form a second one"'
-    passesWhen: all members list the same ones; of two clusters that both take writes, one loses its rows
+    passesWhen: all members are in one cluster. If both clusters take writes, the writes of one will be lost
   # Its copy cannot be read meanwhile, so nobody knows who is the newest.
   starts-itself:
     verbs: [start]
     about: every
     passes: unit.active != "activating" || peers.exists(p, has(p.unit) && p.unit.active == "active")
     unknown: pass # a silent host does not tell
-    says: '"is starting by itself, and waits indefinitely for every other member of its last component"'
-    passesWhen: it is up, or stopped. It ignores SIGTERM, so where a host stays away, on this one systemctl stop --no-block {unit} and then systemctl kill -s KILL {unit}
+    says: '"was started outside Muster, and waits indefinitely for every other member of its last component"'
+    passesWhen: it is up, or stopped. It ignores SIGTERM, so if another member's host stays down, run on this host systemctl stop --no-block {unit} and then systemctl kill -s KILL {unit}
   # The unit has SendSIGKILL=no, so it leaves its server running after a timeout.
   outside-unit:
     reportedAs: runs-outside-unit
@@ -493,11 +523,11 @@ rules:
         seqnos: '" at seqno " + string(int(node.bootstrappedAt[0])) + @own'
       is: >-
         "was left out when the cluster was bootstrapped" + (size(node.bootstrappedAt) > 0 ? @seqnos : "") +
-        ": it may hold other writes under the same numbers, which Galera does not notice"
+        ": it may hold different writes under the same seqnos, which Galera does not notice"
     passesWhen: >-
       you have backed up its data folder and then removed {state} there. It joins with a full copy, and its own last writes are only in that backup.
       Override this rule only if it has been a member since, or if galera_recovery there prints no higher seqno than the bootstrap had
-    checkedWhen: its grastate.dat can be read. It was left out of a bootstrap, so it may hold other writes than the cluster
+    checkedWhen: its grastate.dat can be read. It was left out of a bootstrap, so it may hold writes that the cluster lacks
   left-out-runs:
     verbs: [start]
     about: left-out
@@ -525,7 +555,7 @@ checks:
   # Galera aborts such a start, or founds a second cluster if grastate.dat allows it.
   no-bootstrap-at-start:
     passes: size(declared) == 1 || @founds == ""
-    says: '("paths" in node.unread || !has(paths.founds) ? "may be" : "is") + " set to found a cluster of its own instead of joining: " + @founds'
+    says: '("paths" in node.unread || !has(paths.founds) ? "may be" : "is") + " set to bootstrap a new cluster instead of joining: " + @founds'
     passesWhen: its wsrep_cluster_address lists the members, and nothing sets --wsrep-new-cluster. Muster adds that flag itself where a start needs it
   rejoins:
     passes: size(paths.obstacles) == 0
@@ -596,7 +626,7 @@ identity:
     next: paths.clusterName
     verbs: [roll] # the check members-agree covers a restart
     rule: fits-cluster
-    passesWhen: its wsrep_cluster_name is the running one. To rename the cluster, change every member and use muster restart
+    passesWhen: the wsrep_cluster_name in its configuration is that of the running cluster. To rename the cluster, change every member and use muster restart
   data: { next: paths.data }
   replication:
     is: '@standalone ? "a server on its own" : "a member"'
@@ -622,7 +652,7 @@ notes:
     says:
       let:
         garbd: '"Muster does not manage garbd, which does not rejoin by itself: stop it now, and start it when the members are up again"'
-      is: '@arbitrators.map(name, "lists " + name + ", taken for an arbitrator: it is not declared and shows no client address. If it holds data, declare it first. " + @garbd)'
+      is: '@arbitrators.map(name, "lists " + name + ", which Muster assumes is an arbitrator: it is not declared and shows no client address. If it holds data, declare it first. " + @garbd)'
   members-unread:
     verbs: [stop, restart, roll]
     once: true
@@ -631,7 +661,7 @@ notes:
   interrupted:
     verbs: [start]
     says: >-
-      @nameless && recovered.uuid != saved.uuid ? ["has data up to " + recovered["--wsrep_start_position"] + ", which may be inconsistent. Joining replaces them: back them up if no other copy is as new"] : []
+      @nameless && recovered.uuid != saved.uuid ? ["has data up to " + recovered["--wsrep_start_position"] + ", which may be inconsistent. Joining replaces that data: back it up if no other copy is as new"] : []
 
 layout:
   members: '@members.map(m, {"name": dyn(m.name), "runs": dyn(true)})'
@@ -702,7 +732,7 @@ procedures:
         do: stop
         within: 15m
         remembers: first
-        why: "the last to leave is marked safe_to_bootstrap"
+        why: "the last member to leave is marked safe_to_bootstrap"
   start:
     adopts: true
     phases:
@@ -726,7 +756,7 @@ procedures:
         requires: [others-serve, others-up]
         meanwhile: [others-serve]
         within: 15m
-        why: "the others take writes"
+        why: "the other members take writes meanwhile"
       - phase: Start
         do: start
         meanwhile: [others-serve]

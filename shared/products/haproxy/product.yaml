@@ -11,21 +11,25 @@ servers:
   haproxy: { named: [haproxy], settings: { config: [-f] }, inspect: haproxy/settings }
 
 options:
-  unit: { type: text, pattern: "[A-Za-z0-9][A-Za-z0-9._@-]*", default: haproxy, why: "its service" }
+  unit: { type: text, pattern: "[A-Za-z0-9][A-Za-z0-9._@-]*", default: haproxy, why: "the systemd unit of HAProxy" }
   user:
     type: text
     pattern: "[a-z_][a-z0-9_-]*"
     default: ""
     decidedBy: host
     found: found.haproxy.unitUser
-    why: "uses the socket; not set: the agent's own user"
+    why: "the account as which the agent uses the stats socket; if not set, the agent's own user"
   socket:
     type: path
     default: /run/haproxy/admin.sock
     decidedBy: host
     found: found.haproxy.settings.socket
-    why: "a stats socket with level admin"
-  agent: { type: path, default: /usr/bin/muster-agent, decidedBy: host, why: "sends the socket's commands" }
+    why: "the path of a stats socket with level admin"
+  agent:
+    type: path
+    default: /usr/bin/muster-agent
+    decidedBy: host
+    why: "the path of muster-agent, which sends the commands to the stats socket"
   drainWithin: { type: duration, default: 10s, why: "how long a stop waits for the node's connections to end" }
 
 endpoints:

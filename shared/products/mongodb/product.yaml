@@ -27,49 +27,63 @@ servers:
       certificateFlag: [--tlsCertificateKeyFile]
 
 options:
-  unit: { default: mongod, why: "the vendor's name for it" }
+  unit: { default: mongod, why: "the systemd unit of mongod; the default is its name in the vendor's packages" }
   user:
-    {
-      type: user,
-      default: mongodb,
-      decidedBy: host,
-      found: found.mongod.user,
-      why: "runs mongod; only its processes get the login",
-    }
+    type: user
+    default: mongodb
+    decidedBy: host
+    found: found.mongod.user
+    why: "the account that runs mongod. Muster sends its login only to a process of this account"
   port:
     type: port
     default: 27017
     found: 'size(found.mongod.ports) == 1 ? found.mongod.ports[0] : unknown("not one port")'
-    why: "clients and members use it"
-  address: { type: address, port: port, why: "where the agent reaches this member" }
+    why: "the port on which mongod accepts clients and other members"
+  address: { type: address, port: port, why: "the address at which the agent reaches this member" }
   dbPath:
     type: path
     default: /var/lib/mongodb
     found: 'has(@given.data) ? @given.data : found.mongod.error == "" ? ["/data/db"] : unknown("not read")'
-    why: "without data here a member starts empty"
+    why: "mongod's data folder (`storage.dbPath`). Muster checks it before a start, because a member without data there starts empty"
   config:
-    { type: path, default: /etc/mongod.conf, decidedBy: host, found: "@given.config", why: "the settings of mongod" }
-  otherUnits: { type: names, default: [], why: "services on the same hosts that run a mongod of another set" }
-  login: { type: text, pattern: "[A-Za-z0-9@._-]+", default: muster, decidedBy: host, why: "the MongoDB user" }
-  passwordFile: { type: path, default: "", decidedBy: host, why: "holds the password of login" }
+    type: path
+    default: /etc/mongod.conf
+    decidedBy: host
+    found: "@given.config"
+    why: "mongod's configuration file"
+  otherUnits:
+    type: names
+    default: []
+    why: "other systemd units on these hosts that run a mongod of another replica set, whose processes Muster ignores"
+  login:
+    type: text
+    pattern: "[A-Za-z0-9@._-]+"
+    default: muster
+    decidedBy: host
+    why: "the MongoDB user as which Muster logs in"
+  passwordFile: { type: path, default: "", decidedBy: host, why: "the file with the password of `login`" }
   authSource:
     type: text
     pattern: "[$A-Za-z0-9_-]+"
     default: ""
     decidedBy: host
-    why: "the database of login, if not admin; $external logs in with tlsCert"
-  tlsKey: { why: "the key of tlsCert, unless that file holds it" }
-  lagSeconds: { type: number, default: 10, why: "how far a secondary may be behind and count as caught up" }
+    why: "the authentication database of `login`, if it is not admin. With $external, Muster logs in with `tlsCert`"
+  tlsKey: { why: "the private key of `tlsCert`, unless that file contains it" }
+  lagSeconds: { type: number, default: 10, why: "how many seconds a secondary may lag and still count as caught up" }
   log:
-    {
-      type: path,
-      default: /var/log/mongodb/mongod.log,
-      decidedBy: host,
-      found: "@given.log",
-      why: "`systemLog.path`; a pause quotes it",
-    }
-  electionHold: { type: duration, default: 30m, why: "how long a start holds the election back for a late member" }
-  othersWithin: { type: duration, default: 10m, why: "how long a roll waits before each member for the others" }
+    type: path
+    default: /var/log/mongodb/mongod.log
+    decidedBy: host
+    found: "@given.log"
+    why: "mongod's log (`systemLog.path`), from which Muster quotes errors when a run pauses"
+  electionHold:
+    type: duration
+    default: 30m
+    why: "how long a start delays the election (replSetFreeze) while it waits for a late member"
+  othersWithin:
+    type: duration
+    default: 10m
+    why: "how long a roll waits, before it stops a member, for the other members to be up and caught up"
   backupWithin: { type: duration, default: 30m, perRun: true, why: "how long a stop waits for a backup" }
 
 endpoints:
@@ -353,7 +367,7 @@ conditions:
   # A roll checks this again before later commands. An election or a burst of writes is then a reason to wait, not to pause: hence unknown.
   rejoined:
     state: back in its replica set
-    says: caught up, and the primary if its priority is higher
+    says: caught up, and primary if it has a higher priority
     all:
       - *unit-up
       - *serves
@@ -362,7 +376,7 @@ conditions:
       - on: [member]
         that: >-
           !@seesPrimary || @config.members.exists(c, c.host == @hello.primary && c.priority >= @myConfig.priority) ? true :
-          unknown("it is about to take over, by its priority")
+          unknown("it has a higher priority than the primary, and is about to take over")
     failed: *failed
     flaps: *flaps
     stalls: *stays-down
@@ -424,7 +438,7 @@ requirements:
     show: running
     enough: planned
     overridable: true
-    says: every member still running when the freeze ends
+    says: every member still running when elections are allowed again
     passesWhen: that member runs again. Override if there is a primary; an election without the member rolls back the writes that only it holds
   majority-up:
     of: { roles: [member, arbiter] }
@@ -452,7 +466,7 @@ requirements:
     of: { roles: [member, arbiter] }
     show: in-step
     says: every other voter up and caught up
-    passesWhen: every other voter is up, and at most lagSeconds behind unless it is delayed
+    passesWhen: every other voter is up, and no further behind than the option lagSeconds allows, unless it is a delayed member
 
 rules:
   sharded:
@@ -461,7 +475,7 @@ rules:
       sharding.number == 0 && !@router && !("configsvr" in @hello) &&
       ("arbiter" in node.roles || !(has(set.failed.concern) && set.failed.concern.contains("shard nodes")))
     unknown: pass # a stopped member has only its file
-    says: '"belongs to a sharded cluster, which Muster does not support: its balancer, routers, shards and config servers have an order of their own"'
+    says: '"belongs to a sharded cluster, which Muster does not support: its balancer, routers, shards and config servers must stop and start in a particular order"'
     passesWhen: the nodes are a replica set without sharding
     overridable: false
   standalone:
@@ -495,13 +509,13 @@ rules:
     on: { roles: [member] }
     passes: 'unit.mainPid == 0 || !@inSet || !@majorityStalls || !("defaultWriteConcern" in set.concern[0]) || string(set.concern[0].defaultWriteConcern.w) == "1"'
     says: '"is needed for the default write concern: while it is down, writes wait"'
-    passesWhen: enough other voters stay up that hold data without a delay
+    passesWhen: enough other voters stay up that hold data and are not delayed members
   no-catch-up:
     verbs: [roll]
     on: { is: leader }
     passes: >-
       @config.settings.catchUpTimeoutMillis != 0.0 || @config.members.exists(c, c.host != @hello.me && c.priority >= @myConfig.priority)
-    says: '"takes over again after its restart, and with catchUpTimeoutMillis: 0 that rolls back w:1 writes"'
+    says: '"would become the primary again after its restart, and with catchUpTimeoutMillis: 0 that rolls back w:1 writes"'
     passesWhen: settings.catchUpTimeoutMillis is -1, its default
   newest-left-out:
     verbs: [start, restart]
@@ -517,7 +531,7 @@ rules:
     passes: unit.mainPid > 0 || data.exists || !(has(baseline.data) && baseline.data.present) && size(node.without) == 0 && size(@holders) == 0
     says: '"has no data in " + option.dbPath + ", as after a replaced disk"'
     passesWhen: >-
-      its volume is mounted, or the option dbPath names the right folder. If its data is gone, override: it then copies from the others.
+      its volume is mounted, or the option dbPath names the right folder. If its data is gone, override this rule, and it copies the data from the others.
       Never run rs.initiate() on it
     recheck: true
   # It votes for anybody, and may copy from a stale member. With only one copy left there is no wrong choice.
@@ -528,7 +542,7 @@ rules:
     passes: unit.mainPid > 0 || data.exists || @anotherLeads || size(@holders) <= 1 || @holders.all(p, has(p.server))
     says: '"is empty, and could elect a stale member before the newest one runs"'
     passesWhen: >-
-      the members with data run: start them with --without for the empty ones or, if they are no majority, with systemctl start {unit}
+      the members with data run: start them with --without for the empty ones or, if they are not a majority, with systemctl start {unit}
     recheck: true
   volume-missing: { recheckBefore: start }
   # A secondary is up while it sees the primary, whether or not it reaches the member whose vote it would need.
@@ -564,7 +578,7 @@ checks:
   keeps-address:
     passes: "has(rejoin.address.unread) ? unknown(rejoin.address.unread) : rejoin.address.ok"
     says: '"would not find itself in rs.conf(): " + rejoin.address.says'
-    passesWhen: its name in rs.conf() leads to an address of net.bindIp, and to net.port
+    passesWhen: its name in rs.conf() resolves to an address in net.bindIp, and has the port of net.port
   keeps-data:
     passes: "has(rejoin.data.unread) ? unknown(rejoin.data.unread) : rejoin.data.ok"
     says: '"would start without its present data: " + rejoin.data.says'
@@ -580,7 +594,7 @@ checks:
           }
         - { when: 2 * size(@strangers) > size(@compared), then: "false" }
         - when: "@logins.isNewer"
-          then: unknown("its key file was written after its start. A roll needs the key that the running members use to be still in it")
+          then: unknown("its key file has changed since it started. For a roll, the file must still contain the key that the running members use")
       otherwise: "true"
     says: '"could not log in to " + @strangers.join(", ") + ": their configurations have no key or other login in common with its own"'
     passesWhen: the members have a key in common in security.keyFile, and matching values of security.clusterAuthMode
@@ -605,7 +619,7 @@ checks:
     interrupts: true
     waits: "{backupWithin}"
     passes: unit.active != "active" || !@locked && !("backup" in @work)
-    says: '@locked ? "is locked with fsyncLock, as for a backup" : "is read by mongodump"'
+    says: '@locked ? "is locked with fsyncLock, as for a backup" : "is being read by mongodump"'
     passesWhen: the backup has ended and released its lock
   long-work:
     on: { roles: [member, non-voting] }
@@ -618,8 +632,8 @@ health:
   serves: [{ of: { roles: [member] }, show: leads, enough: 1, else: no member is the primary }]
   costs:
     member: The set has a primary while a majority of its voters is up. Writes with w majority wait if too few of them hold data.
-    non-voting: It does not vote, so elections are not affected. Its copy falls behind, and its own readers fail.
-    arbiter: No copy is missing, but a vote is. If another voter fails, the set may have no primary.
+    non-voting: It does not vote, so elections are not affected. Its copy falls behind, and clients that read from it fail.
+    arbiter: The set has all its data, but one vote fewer. If another voter fails, the set may have no primary.
   problems:
     second-set:
       from: [other-set]
@@ -655,7 +669,7 @@ identity:
     next: '"port " + loads.port'
     rule: keeps-address
   cluster:
-    is: 'size(@setNames) == 0 ? unknown("no member tells the name of its set") : "replSetName " + @setNames[0]'
+    is: 'size(@setNames) == 0 ? unknown("no member reports the name of its replica set") : "replSetName " + @setNames[0]'
     next: 'loads.replicaSet == "" ? "no replSetName" : "replSetName " + loads.replicaSet'
     rule: keeps-set
   data: { next: loads.dbPath }
@@ -683,7 +697,7 @@ notes:
   no-data:
     verbs: [start, restart, roll]
     on: { roles: [member, non-voting] }
-    says: 'data.exists ? [] : ["has no data in " + option.dbPath + ". If it lies elsewhere, set the option dbPath"]'
+    says: 'data.exists ? [] : ["has no data in " + option.dbPath + ". If its data is elsewhere, set the option dbPath"]'
 
 layout:
   toldBy: [member, non-voting]
@@ -734,7 +748,7 @@ discovery:
         tlsServerName: "@given.serverName"
     - for: login
       when: '!@arbiter && failureCode.set == "login-required"'
-      says: ADMIN is a user who may add users and roles
+      says: Replace ADMIN with a user who may add users and roles
       given:
         primary: '@hello.primary.matches("^[A-Za-z0-9][A-Za-z0-9._:-]*$") ? @hello.primary : "PRIMARY:PORT"'
         flags: >-
@@ -761,7 +775,7 @@ procedures:
         do: stop
         mode: parallel
         within: 10m
-        why: "the primary stops taking writes while the others still copy; left alone, it would acknowledge writes that nobody else gets"
+        why: "all members stop together, so that the primary stops taking writes while the others still replicate. If it stopped last, it would acknowledge writes that no other member gets"
         source: "[inferred]"
 
   start:
@@ -799,12 +813,12 @@ procedures:
         until: running
         enough: [majority-up]
         within: 5m
-        why: "an election takes a majority of the voters"
+        why: "an election needs a majority of the voters"
       - phase: Every member
         do: check-members
         until: up
         within: 30m
-        why: "without a primary nobody writes"
+        why: "writes are possible only once there is a primary, and every member must see it"
 
   restart: { parts: [stop, start] }
 

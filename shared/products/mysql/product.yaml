@@ -25,62 +25,83 @@ servers:
       givenFence: [--super-read-only, --super_read_only]
 
 options:
-  unit: { default: mysql, why: "mysqld in RPM packages" }
-  user: { type: user, default: mysql, decidedBy: host, found: found.db.user, why: "runs MySQL" }
+  unit: { default: mysql, why: "the systemd unit of MySQL; RPM packages call it mysqld" }
+  user: { type: user, default: mysql, decidedBy: host, found: found.db.user, why: "the account that runs MySQL" }
   # The configuration may have changed since the start.
   port:
     type: port
     default: 3306
     found: '!found.db.running || found.db.ports.exists(p, string(int(p)) == @set.port) ? @set.port : unknown("not open")'
-    why: "SQL"
-  address: { type: address, port: port, why: "where it listens; with any but 127.0.0.1 the login uses the socket" }
+    why: "the port on which MySQL accepts SQL connections"
+  address:
+    type: address
+    port: port
+    why: "the address on which MySQL listens. If it is not 127.0.0.1, Muster logs in through the Unix socket"
   # The other one speaks the X Protocol.
   socket:
     type: path
     default: ""
     decidedBy: host
     found: 'found.db.processes[0].sockets.filter(s, has(@set.socket) ? s == @set.socket : s.matches("/mysqld?[.]sock$"))'
-    why: "its Unix socket, where root logs in unless passwordFile exists"
+    why: "MySQL's Unix socket. Muster logs in there as root unless `passwordFile` exists"
   log:
     type: path
     default: /var/log/mysql/error.log
     decidedBy: host
     found: '@set.log.startsWith("/") ? @set.log : @dataFolder + "/" + @set.log'
-    why: "`log_error`; a pause quotes it"
+    why: "MySQL's error log (`log_error`), from which Muster quotes errors when a run pauses"
   data:
-    {
-      type: path,
-      default: /var/lib/mysql,
-      found: "@dataFolder",
-      why: "`datadir`: a container that uses it runs this member",
-    }
-  sqlUser: { type: text, pattern: "[A-Za-z0-9_]+", default: muster, why: "reads the group's state, and starts it" }
-  passwordFile: { type: path, default: /etc/muster/mysql.password, decidedBy: host, why: "its password" }
+    type: path
+    default: /var/lib/mysql
+    found: "@dataFolder"
+    why: "MySQL's data folder (`datadir`). A mysqld in a container counts as this member if it uses this folder"
+  sqlUser:
+    type: text
+    pattern: "[A-Za-z0-9_]+"
+    default: muster
+    why: "the SQL user as which Muster reads the group's state, and starts and stops Group Replication"
+  passwordFile:
+    type: path
+    default: /etc/muster/mysql.password
+    decidedBy: host
+    why: "the file with the password of `sqlUser`"
   tlsCert: { why: "the client certificate, for a login with REQUIRE X509" }
   readOnlyAtBoot:
-    { type: flag, default: false, why: "all members start with super_read_only=ON, whatever startsAs says" }
+    type: flag
+    default: false
+    why: "set this to confirm that all members start with super_read_only=ON. It overrides `startsAs`"
   startsAs:
     type: choice
     of: [writable, read-only]
     default: writable
     found: 'found.db.error == "" && has(@set.fenced) && @set.fenced in ["on", "true", "1"] ? "read-only" : "writable"'
-    why: "by super_read_only in my.cnf, which SQL does not show"
+    why: "whether my.cnf makes the server start read-only (super_read_only). Muster cannot see that through SQL"
   settings:
     type: path
     default: ""
     found: "has(@set.config) ? @set.config : @set.configExtra"
-    why: "an option file, or a folder of them, outside the usual places in /etc"
-  otherUnits: { type: names, default: [], why: "services on these hosts that run an unrelated mysqld" }
-  backlogLimit: { type: number, default: 1000, why: "a roll waits while another member has more transactions queued" }
-  handOverSeconds: { type: number, default: 60, why: "how long a hand-over waits for open transactions; from 8.0.29" }
-  othersWithin: { type: duration, default: 10m, why: "how long a roll waits before each member for the others" }
+    why: "an option file, or a folder of them, outside the usual places in /etc. Muster watches it for changes that need a restart"
+  otherUnits:
+    type: names
+    default: []
+    why: "other systemd units on these hosts that run an unrelated mysqld, whose processes Muster ignores"
+  backlogLimit:
+    type: number
+    default: 1000
+    why: "how many queued transactions a member may have and still count as caught up. A roll waits while another member has more"
+  handOverSeconds:
+    type: number
+    default: 60
+    why: "how many seconds a change of primary waits for open transactions; needs MySQL 8.0.29 or newer"
+  othersWithin:
+    type: duration
+    default: 10m
+    why: "how long a roll waits, before it stops a member, for the other members to be ONLINE and caught up"
   transactionsWithin:
-    {
-      type: duration,
-      default: 5m,
-      perRun: true,
-      why: "how long a roll waits for open transactions before its hand-over",
-    }
+    type: duration
+    default: 5m
+    perRun: true
+    why: "how long a roll waits for open transactions to end before it changes the primary"
   backupWithin: { type: duration, default: 30m, perRun: true, why: "how long a stop waits for a backup or clone" }
 
 endpoints:
@@ -253,7 +274,7 @@ values:
   # Of those, the one with the shortest queue.
   successor:
     let: { able: '@oldest.filter(m, m.state == "ONLINE")' }
-    cases: [{ when: size(@able) == 0, then: unknown("no other member that may be primary is ONLINE") }]
+    cases: [{ when: size(@able) == 0, then: unknown("no other member that can become the primary is ONLINE") }]
     otherwise: "@able.filter(m, @able.all(other, m.backlog <= other.backlog))[0].id"
   # The highest group_replication_member_weight comes before the queue, as in MySQL's own election. Only a member itself tells its weight.
   # A locked member comes last.
@@ -338,17 +359,17 @@ conditions:
       sql.own: offline is 0
     all:
       - unit-active
-      - { that: "!@down || size(@servers) == 0", else: '@pids + " runs without it"' }
+      - { that: "!@down || size(@servers) == 0", else: '@pids + " runs outside the unit"' }
       - *listens
       - that: "@online"
         says: '"ONLINE, " + @me.role + " in a group of " + string(size(@members))'
         else:
           cases:
             - when: "@outside"
-              then: '"it is " + @me.state + (@own.joining > 0 ? ", and looks for its group" : "")'
+              then: '"it is " + @me.state + (@own.joining > 0 ? ", and is trying to join its group" : "")'
             - { when: "@own.leaving > 0", then: '"it is leaving its group"' }
             - { when: "@majority", then: '"it is " + @me.state' }
-          otherwise: '"its group has lost the majority, and commits wait. Reconnect the members; if none has a majority, muster restart"'
+          otherwise: '"its group has lost the majority, and commits wait. Reconnect the members; if none has a majority, run muster restart"'
       - { that: "@own.offline == 0", else: '"offline_mode is ON"' }
     blocked:
       - *unsupported
@@ -357,11 +378,11 @@ conditions:
         passesWhen: SET GLOBAL offline_mode = OFF was run there
     hopeless:
       - that: unit.active == "active" && @outside && @own.joining == 0
-        says: '"it is " + @me.state + ", in no group" + (@own.fenced == 0 ? ", and takes writes of its own" : "")'
-    lastError: '"After a clone the server restarts outside the group: retry"'
+        says: '"it is " + @me.state + ", in no group" + (@own.fenced == 0 ? ", and accepts writes that the group will not get" : "")'
+    lastError: '"After a clone, the server restarts outside the group. In that case, use muster retry"'
 
   caught-up:
-    says: ONLINE, with a short queue
+    says: ONLINE and caught up
     byHand: { sql.members: "its own state is ONLINE, with a backlog of at most {backlogLimit}" }
     all:
       - unit-active
@@ -404,15 +425,15 @@ conditions:
 
   # The last member of an upgrade has no successor: it just stops, and the others elect.
   handed-over:
-    says: not the only primary, unless no other member may be
+    says: a secondary, unless multi-primary or no other member can take over
     state: no longer primary
     all:
       - that: '@own.single == 0 || @me.role != "PRIMARY" || size(@oldest) == 0'
-        says: '@own.single == 0 ? "multi-primary" : @me.role == "PRIMARY" ? "no other member has as low a version" : "not primary"'
+        says: '@own.single == 0 ? "multi-primary" : @me.role == "PRIMARY" ? "still the primary, because every other member has a newer version" : "not primary"'
         else: '"it is the primary"'
 
   starting:
-    says: its unit is starting, or it recovers
+    says: its unit is starting, or it is RECOVERING
     all:
       - that: unit.active == "activating" || unit.active == "active" && (@own.joining > 0 || @me.state == "RECOVERING")
 
@@ -443,7 +464,7 @@ bindings:
       set: "@gtids"
       empty: setSize(@gtids) == 0.0
       says: 'string(setSize(@gtids)) + (setSize(@gtids) == 1.0 ? " transaction" : " transactions")'
-      byHand: no GTID that the primary lacks, as GTID_SUBSET() tells. Otherwise bootstrap the member that has them all
+      byHand: no GTID that the primary lacks, as GTID_SUBSET() shows. Otherwise bootstrap the member that has them all
 
 requirements:
   no-group:
@@ -464,13 +485,13 @@ requirements:
     of: { roles: [member] }
     show: caught-up
     says: every other member ONLINE and caught up
-    passesWhen: every other member is ONLINE and within backlogLimit; muster start joins those that are OFFLINE or in ERROR
+    passesWhen: every other member is ONLINE, with no more transactions queued than the option backlogLimit allows; muster start joins those that are OFFLINE or in ERROR
   others-serve:
     reportedAs: group-lives
     of: { roles: [member] }
     show: up
     overridable: false
-    says: a group to return to
+    says: a running group that it can rejoin
     passesWhen: another member is ONLINE in a group with a majority
 
 rules:
@@ -508,7 +529,7 @@ rules:
     unknown: pass # a stopped server does not tell; it is checked again before the bootstrap
     recheck: true
     says: '"has more seeds than there are declared members (" + @own.seeds + "): an undeclared one may hold newer writes, or still run the group"'
-    passesWhen: every member is in the cluster file, and group_replication_group_seeds names no former one
+    passesWhen: every member is in the cluster file, and group_replication_group_seeds names no former member
   outside-unit:
     reportedAs: runs-outside-unit
     about: every
@@ -545,7 +566,7 @@ rules:
     verbs: [start, restart, roll]
     about: starting
     passes: "!node.missedBootstrap || !@down && @online"
-    says: '"was left out when the group was bootstrapped: it may hold other writes under the same GTIDs, which MySQL does not notice"'
+    says: '"was left out when the group was bootstrapped: it may hold different writes under the same GTIDs, which MySQL does not notice"'
     passesWhen: you have backed up its data and given it a new copy, and then override this rule. If it has been a member since, just override it
     checkedWhen: its state in the group can be read
   # Muster chooses the successor of a hand-over. After a plain stop, MySQL elects one whether or not it is locked.
@@ -557,7 +578,7 @@ rules:
     unknown: pass # the rule unreadable refuses a primary that does not answer
     falls: { value: size(@lockedSuccessors), to: "0" }
     says: >-
-      "may be followed by " + @lockedSuccessors.join(" or ") + ", on which a lock keeps writes from being applied: nothing would be written until it is released"
+      "may hand over to " + @lockedSuccessors.join(" or ") + ", where a lock blocks the applier: no writes would be accepted until it is released"
     passesWhen: the session there that holds the lock, such as a backup, has ended
     byHand: on the member that takes over, locks is 0
     recheckBefore: hand-over
@@ -594,7 +615,7 @@ checks:
     verbs: [roll]
     passes: size(@changed) == 0 || @outside && unknown("it is in no group with which to compare its settings")
     says: >-
-      "would not be admitted again: its next start has " + @changed.map(c, c.name + " = " + loads.groupWide[c.name] + " instead of " + c.value).join(", ")
+      "would be rejected by the group: its next start has " + @changed.map(c, c.name + " = " + loads.groupWide[c.name] + " instead of " + c.value).join(", ")
     passesWhen: its configuration has the group's values. A roll cannot change them
   members-agree:
     verbs: [stop, restart]
@@ -623,9 +644,9 @@ checks:
       unit.active != "active" || !@handsOver || (@isUntracked ? unknown("performance_schema has " + work.untracked[0].name + " off") :
       has(work.transactions) ? size(work.transactions) == 0 : unknown(work.failed.transactions))
     says: >-
-      "has an open transaction, for which its hand-over would block all writes: " +
+      "has an open transaction, and a change of primary would block all writes until it ends: " +
       work.transactions.map(w, "connection " + string(int(w.id)) + " of " + w.login + ", open for " + inWords(double(w.seconds))).join("; ")
-    passesWhen: it has ended
+    passesWhen: that transaction has ended
   channels-stop:
     interrupts: true
     passes: size(@channels) == 0
@@ -642,7 +663,7 @@ checks:
     waits: "{backupWithin}"
     passes: 'unit.active != "active" || (has(work.backups) ? size(work.backups) == 0 : unknown(work.failed.backups))'
     says: '"runs " + work.backups.map(w, w.what + " (connection " + string(int(w.id)) + ")").join(", ")'
-    passesWhen: that has ended and released its locks
+    passesWhen: that operation has ended and released its locks
   long-work:
     interrupts: true
     passes: 'unit.active != "active" || (has(work.running) ? size(work.running) == 0 : unknown(work.failed.running))'
@@ -750,7 +771,7 @@ discovery:
     - for: login
       probe: sql
       when: '@needed || @failures.contains("denied")'
-      says: The command creates it only on a primary. Add -p where root needs a password
+      says: The command creates the login only on a primary. Add -p where root needs a password
       given:
         from: 'option.socket != "" || option.address == "127.0.0.1" ? "localhost" : option.address'
         place: 'option.socket != "" ? ["-S", option.socket] : ["-h", option.address, "-P", option.port]'
@@ -794,7 +815,7 @@ procedures:
         do: stop
         mode: parallel
         within: 15m
-        why: "none takes writes any more"
+        why: "all members have left the group, so the servers can stop together"
   start:
     adopts: true
     phases:
@@ -802,7 +823,7 @@ procedures:
         do: start
         mode: parallel
         within: 30m
-        why: "only a running server tells which transactions it holds"
+        why: "only a running server can report which transactions it holds"
       - phase: Read-only
         do: fence
         mode: parallel
@@ -839,7 +860,7 @@ procedures:
         do: leave
         requires: [member-floor, others-up]
         within: 15m
-        why: "its last commits finish while it is still a member"
+        why: "the member leaves before its server stops, so that its last commits finish inside the group"
       - phase: Stop
         do: stop
         requires: [member-floor, others-up]

@@ -7,42 +7,45 @@ source: patroni.readthedocs.io
 presets: [systemd, tls, access, data-folder]
 
 roles:
-  member: { min: 1, title: Member, why: "Patroni and its copy of PostgreSQL" }
+  member: { min: 1, title: Member, why: "runs Patroni and one copy of PostgreSQL" }
 
 servers:
   patroni: { named: [patroni, patroni.py], settings: { config: [operand] }, inspect: patroni/find }
 
 options:
-  unit: { default: patroni, why: "Debian's name for it" }
-  otherUnits: { type: names, default: [], why: "services on the same hosts that run another Patroni or PostgreSQL" }
+  unit: { default: patroni, why: "the systemd unit of Patroni; the default is Debian's name" }
+  otherUnits:
+    type: names
+    default: []
+    why: "other systemd units on these hosts that run an unrelated Patroni or PostgreSQL, whose processes Muster ignores"
   patronictl:
     type: path
     default: /usr/bin/patronictl
     found: '[@wrapper, @set.script.substring(0, @set.script.lastIndexOf("/")) + "/patronictl", "/usr/bin/patronictl", "/usr/local/bin/patronictl"]'
-    why: "performs the switchover"
-  patroni: { type: path, default: /usr/bin/patroni, found: "@set.script", why: "an upgrade of Patroni replaces it" }
+    why: "the path of patronictl, with which Muster performs a switchover"
+  patroni:
+    type: path
+    default: /usr/bin/patroni
+    found: "@set.script"
+    why: "the path of the patroni program. Muster watches it to see whether an upgrade needs a restart"
   # A file at the default path may be one for patronictl alone. A discovery states Patroni's own if that differs.
   config:
     type: path
     default: /etc/patroni/config.yml
     found: 'option.config == "/etc/patroni/config.yml" ? [option.config, @set.config] : [@set.config]'
-    why: "tells patronictl where the store is"
+    why: "Patroni's configuration file, from which patronictl learns how to reach the store (etcd, Consul)"
   scope:
-    {
-      type: text,
-      pattern: "[A-Za-z0-9._-]+",
-      default: main,
-      found: "@set.scope",
-      why: "`scope` of Patroni's configuration",
-    }
+    type: text
+    pattern: "[A-Za-z0-9._-]+"
+    default: main
+    found: "@set.scope"
+    why: "the name of the cluster: `scope` in Patroni's configuration"
   user:
-    {
-      type: user,
-      default: postgres,
-      decidedBy: host,
-      found: found.patroni.user,
-      why: "runs PostgreSQL, and may log in at its socket",
-    }
+    type: user
+    default: postgres
+    decidedBy: host
+    found: found.patroni.user
+    why: "the account that runs PostgreSQL. It must be allowed to log in at the Unix socket"
   # What runs counts before what the configuration says of the next start.
   restPort:
     type: port
@@ -50,13 +53,13 @@ options:
     found:
       let: { open: "found.patroni.running ? found.patroni.processes[0].ports : []" }
       is: "size(@open) == 1 ? int(@open[0]) : int(@set.restPort)"
-    why: "Patroni's REST API"
-  address: { type: address, port: restPort, why: "where the agent reaches the REST API" }
+    why: "the port of Patroni's REST API"
+  address: { type: address, port: restPort, why: "the address at which the agent reaches Patroni's REST API" }
   postgresPort:
     type: port
     default: 5432
     found: "size(@postmasters) > 0 && size(@postmasters[0].ports) == 1 ? int(@postmasters[0].ports[0]) : int(@set.port)"
-    why: "PostgreSQL"
+    why: "the port of PostgreSQL"
   socket:
     type: path
     default: /var/run/postgresql
@@ -65,41 +68,62 @@ options:
         open: >-
           (size(@postmasters) > 0 ? @postmasters[0].sockets : []).filter(s, s.contains("/.s.PGSQL.")).map(s, s.split("/.s.PGSQL.")[0])
       is: "option.socket in @open ? option.socket : size(@open) > 0 ? @open[0] : @set.socket"
-    why: "folder of PostgreSQL's socket"
+    why: "the folder of PostgreSQL's Unix socket"
   programs:
     type: path
     default: /usr/lib/postgresql/15/bin
     found: >-
       size(@postmasters) > 0 && !(has(@set.realPrograms) && @set.realPrograms == @postmasters[0].home) ? @postmasters[0].home : @set.programs
-    why: "`bin_dir` of Patroni's configuration"
+    why: "the folder of PostgreSQL's programs: `bin_dir` in Patroni's configuration"
   logs:
-    {
-      type: path,
-      default: /var/log/postgresql,
-      decidedBy: host,
-      found: "@set.logs",
-      why: "`log_directory`; a pause quotes it",
-    }
+    type: path
+    default: /var/log/postgresql
+    decidedBy: host
+    found: "@set.logs"
+    why: "the folder of PostgreSQL's logs (`log_directory`), from which Muster quotes errors when a run pauses"
   data:
     type: path
     default: /var/lib/postgresql/15/main
     found: >-
       size(@postmasters) > 0 && !(has(@set.realData) && @set.realData == @postmasters[0].folder) ? @postmasters[0].folder : @set.data
-    why: "`data_dir` of Patroni's configuration"
-  lagLimitBytes: { type: number, default: 1048576, why: "maximum_lag_on_failover: a copy further behind never leads" }
-  othersWithin: { type: duration, default: 10m, why: "how long a roll waits before each node for the others to follow" }
-  electionWithin: { type: duration, default: 1m, why: "how long a change of leader may take; over ttl plus loop_wait" }
+    why: "PostgreSQL's data folder: `data_dir` in Patroni's configuration"
+  lagLimitBytes:
+    type: number
+    default: 1048576
+    why: "how many bytes a replica may lag and still count as caught up. Set it to maximum_lag_on_failover, beyond which Patroni does not promote a replica"
+  othersWithin:
+    type: duration
+    default: 10m
+    why: "how long a roll waits, before it stops a member, for the other members to be up and replicating"
+  electionWithin:
+    type: duration
+    default: 1m
+    why: "how long a change of leader may take; must be longer than ttl plus loop_wait"
   backupWithin: { type: duration, default: 30m, perRun: true, why: "how long a stop waits for a backup" }
   scheme:
-    { type: choice, of: [http, https], default: http, found: "@set.scheme", why: "https where restapi.certfile is set" }
-  tlsCa: { why: "CA of the REST API's certificate; not set: the system's" }
-  tlsCert: { why: "client certificate, where restapi.verify_client is required" }
+    type: choice
+    of: [http, https]
+    default: http
+    found: "@set.scheme"
+    why: "the protocol of Patroni's REST API; https if restapi.certfile is set"
+  tlsCa: { why: "the CA file that verifies the REST API's certificate; if not set, the system's CAs are used" }
+  tlsCert: { why: "the client certificate for the REST API, needed if restapi.verify_client is set to required" }
   restUser:
-    { type: text, pattern: "[A-Za-z0-9._-]+", default: "", why: "REST API login of patronictl, if `config` has none" }
-  restPasswordFile: { type: path, default: "", decidedBy: host, why: "holds the password of restUser" }
+    type: text
+    pattern: "[A-Za-z0-9._-]+"
+    default: ""
+    why: "the user as which patronictl logs in at the REST API, if Patroni's configuration file has none"
+  restPasswordFile: { type: path, default: "", decidedBy: host, why: "the file with the password of `restUser`" }
   postgresUser:
-    { type: text, pattern: "[A-Za-z0-9._-]+", default: "", why: "PostgreSQL login with pg_monitor; not set: `user`" }
-  passwordFile: { type: path, default: "", decidedBy: host, why: "holds its password, if the socket requires one" }
+    type: text
+    pattern: "[A-Za-z0-9._-]+"
+    default: ""
+    why: "the PostgreSQL user as which Muster logs in, which needs the role pg_monitor; if not set, the same as `user`"
+  passwordFile:
+    type: path
+    default: ""
+    decidedBy: host
+    why: "the file with the password of the PostgreSQL user, if the socket requires one"
 
 endpoints:
   # GET needs no login, even with restapi.authentication.
@@ -305,7 +329,7 @@ values:
     let:
       priority: "has(c.replaysLate) && c.replaysLate ? -1.0 : @mayLead.filter(m, m.name == c.name)[0].priority"
     is: >-
-      @mayLead.size() == 0 ? unknown("no copy may lead") : postgres.copies.filter(c, @mayLead.exists(m, m.name == c.name))
+      @mayLead.size() == 0 ? unknown("no replica is eligible to become the leader") : postgres.copies.filter(c, @mayLead.exists(m, m.name == c.name))
       .map(c, {"name": c.name, "behind": c.behind, "priority": @priority})
   stayingSuccessors: "@successors.map(c, c.name).filter(name, size(node.down) < 2 || @staying.exists(m, m.name == name))"
   stuckSuccessors: "@stayingSuccessors.filter(name, name in @unreplayed)"
@@ -314,7 +338,7 @@ values:
     let:
       able: "[@successors.filter(one, !(one.name in @unreplayed)), @successors].filter(some, size(some) > 0)"
       preferred: >-
-        @successors.size() == 0 ? unknown("no copy that may lead streams from the leader") :
+        @successors.size() == 0 ? unknown("no replica that is eligible to take over is streaming from the leader") :
         @able.map(some, some.filter(c, some.all(other, c.priority >= other.priority)))[0]
     is: "[@preferred].map(best, best.filter(c, best.all(other, c.behind <= other.behind)))[0][0].name"
   replayHeldBy: 'has(postgres.replayHeldBy) ? postgres.replayHeldBy : ""'
@@ -405,12 +429,12 @@ values:
         then:
           let:
             remedy: >-
-              " on that host shows the clients. Stop one that is no member of this cluster, such as a logical subscriber; let a member catch up."
+              " on that host shows the clients. Stop any that is not a member of this cluster, such as a logical subscriber; let a member catch up."
           is: '@waits + "the client of each walsender has confirmed all WAL: ps -fp " + @senders + @remedy + @noKill'
     otherwise: '""'
 
 byHand:
-  leaderFlag: { what: "word leader, with Patroni 2 master", is: "@leaderFlag", declared: leader }
+  leaderFlag: { what: "the word leader, or master with Patroni 2", is: "@leaderFlag", declared: leader }
 
 tellsTasks: { port: option.postgresPort, data: option.data }
 
@@ -483,20 +507,20 @@ conditions:
           cases:
             - when: "!postgres.recovery"
               then: 'has(postgres.commitsWait) && postgres.commitsWait ? "commits wait for a synchronous replica" : "takes writes"'
-            - { when: postgres.receiving, then: '"receives every write"' }
-            - { when: "@holdsBack", then: '"delays its replay, and receives nothing until that is done"' }
+            - { when: postgres.receiving, then: '"streaming from the leader"' }
+            - { when: "@holdsBack", then: '"delayed; receives no WAL until its replay is done"' }
             - { when: row.state == "in archive recovery", then: '"replays the WAL archive"' }
-          otherwise: '"serves reads and receives nothing"'
+          otherwise: '"serves reads, but receives no WAL"'
         else: >-
           row.role == "leader" ? "PostgreSQL is not promoted yet" :
-          !postgres.recovery ? "PostgreSQL takes writes without the leader lock" : "it receives nothing from the leader"
+          !postgres.recovery ? "PostgreSQL takes writes without the leader lock" : "it receives no WAL from the leader"
         source: "Patroni lists a copy as running, lag 0, that has no replication slot yet"
     blocked:
       - that: '@paused && patroni.json.state != "running"'
         says: '"Patroni is in maintenance mode, and will not start PostgreSQL"'
         passesWhen: "Patroni is resumed: as {user} on a member, {patronictl} -c {config} resume {scope}"
       - that: has(postgres.monitors) && !postgres.monitors
-        says: '"the PostgreSQL login may not see the state of replication"'
+        says: '"the PostgreSQL login lacks the right to see the state of replication"'
         passesWhen: "the login has the role pg_monitor: on the leader, GRANT pg_monitor TO that user"
       - &outside-its-unit
         that: "@unitDown && @ownPatronis.size() > 0"
@@ -526,13 +550,13 @@ conditions:
         - when: '!@unelected && errors.text.contains("has already been removed") && postgres.recovery && !postgres.receiving'
           then: '"Unless its restore_command finds that WAL, it cannot catch up." + @reinit + " reinit " + option.scope + " " + row.name'
         - when: "!@unelected"
-          then: '@mismatch ? "Its data and the cluster in the store differ. Check the volume at " + option.data + " and scope. " + @replace : ""'
+          then: '@mismatch ? "Its data belongs to another cluster than the one in the store. Check the volume at " + option.data + ", and the scope in Patroni''s configuration. " + @replace : ""'
         - when: "@paused"
           then: '"Patroni elects no leader in maintenance mode: " + @patronictl + " resume " + option.scope'
         - when: "has(row.tags) && (has(row.tags.nofailover) ? row.tags.nofailover != false : has(row.tags.failover_priority) && double(row.tags.failover_priority) <= 0.0)"
-          then: '"Its tag nofailover or failover_priority forbids it to lead. If no newer copy survives, remove the tag from " + option.config + " and reload the unit"'
+          then: '"Its tag nofailover or failover_priority keeps it from becoming the leader. If no newer copy survives, remove the tag from " + option.config + " and reload the unit"'
       otherwise: >-
-        "Patroni does not promote a replica that " + @lacks + ". If no newer copy survives, give up the writes it lacks: " +
+        "Patroni does not promote a replica that " + @lacks + ". If no newer copy survives, accept the loss of the writes it lacks: " +
         @patronictl + " failover " + option.scope + " --candidate " + row.name + " --force"
 
   stopped:
@@ -555,13 +579,13 @@ conditions:
 
   leads:
     says: takes writes
-    all: [{ that: '!postgres.recovery || row.role == "standby_leader"', else: '"it does not lead"' }]
+    all: [{ that: '!postgres.recovery || row.role == "standby_leader"', else: '"it is not the leader"' }]
 
   serving:
-    says: takes writes, and confirms them
+    says: takes writes, and its commits complete
     all:
       - unit-active
-      - { that: '!postgres.recovery || row.role == "standby_leader"', else: '"it does not lead"' }
+      - { that: '!postgres.recovery || row.role == "standby_leader"', else: '"it is not the leader"' }
       - that: postgres.recovery || !has(postgres.commitsWait) || !postgres.commitsWait
         else: '"its commits wait for a synchronous replica"'
 
@@ -571,10 +595,10 @@ conditions:
     heldUp: "@heldShutdown"
     all:
       - that: row.role in ["replica", "sync_standby", "quorum_standby"] && postgres.recovery
-        says: '"follows"'
+        says: '"now a replica"'
         else: '"it is " + row.role + ", " + row.state'
       - that: (postgres.receiving || @noStream) && @leaders.size() > 0
-        says: 'postgres.receiving ? "receives every write" : "replays the WAL archive"'
+        says: 'postgres.receiving ? "streaming from the leader" : "replays the WAL archive"'
         else: '"it does not replicate from a new leader"'
     stalls: { after: "{electionWithin}", while: "@leads", same: row.role }
     lastError: >-
@@ -582,11 +606,11 @@ conditions:
       ", or restUser and restPasswordFile. Retry once the cause is gone"
 
   has-successor:
-    says: a replica that may lead streams from it
+    says: a replica that can take over is streaming from it
     all:
       - that: "@mayLead.size() > 0 && @successors.size() > 0"
         else: >-
-          @mayLead.size() > 0 ? "no replica that may lead streams from it" :
+          @mayLead.size() > 0 ? "no replica that can take over is streaming from it" :
           "every " + (@synchronous ? "synchronous " : "") + "replica is down, or has the tag nofailover, nostream or failover_priority 0"
       # A replica becomes synchronous some seconds after it streams again. Until then Patroni refuses the switchover.
       - that: "!@synchronousMode || @synchronous"
@@ -595,7 +619,7 @@ conditions:
   # Until then there is no failover or switchover, and in strict mode no commit.
   synchronous-chosen:
     state: ready for a failover
-    says: a synchronous replica, where Patroni is set to choose one
+    says: a synchronous replica, if synchronous_mode is on
     all:
       - that: >-
           @synchronous || !@synchronousMode || @leaders.exists(m, m.role == "standby_leader") || @paused ||
@@ -638,7 +662,7 @@ conditions:
     all:
       # These two may take hours. The run's summary names them as still pending.
       - that: "@noStream || postgres.delayed || @limits.all(l, !(l.control in control) || double(control[l.control]) <= l.set)"
-        says: '"need not wait for the leader"'
+        says: '"ready for the lower limits"'
         else: '"it has not replayed the lower limits yet"'
 
 # Patroni starts a crashed PostgreSQL again, and the unit shows nothing of that.
@@ -671,7 +695,7 @@ bindings:
       atLeast: controldata.state != "shut down in recovery"
       endsAt: controldata.shutdownEnd # a leader that loses its store shuts down, and runs on as a replica
       says: '"TL " + string(controldata.timeline) + " at " + controldata.location + " (" + controldata.state + ")"'
-      byHand: the same system identifier, and no newer timeline; on the same timeline a state with the word recovery. Otherwise this copy was the last leader, so stop here
+      byHand: the same system identifier, and no newer timeline. On the same timeline, its state must contain the word recovery. Otherwise this copy was the last leader, so do not continue
 
 requirements:
   # The store needs a majority. PostgreSQL does not.
@@ -686,21 +710,21 @@ requirements:
     of: { roles: [member] }
     show: up
     says: every other member up
-    passesWhen: every other member leads, or receives what the leader writes
+    passesWhen: every other member is the leader, or replicates from it
   successor:
     of: { is: leader }
     show: has-successor
     enough: all
     waits: "{othersWithin}"
     says: a replica that can take over
-    passesWhen: a replica streams from the leader, its tags let it lead, and in synchronous mode it is synchronous (no tag nosync; after a switchover, wait for Patroni's loop_wait)
+    passesWhen: a replica streams from the leader, its tags allow a failover to it, and in synchronous mode it is synchronous (no tag nosync; after a switchover, wait for Patroni's loop_wait)
   others-serve:
     reportedAs: somebody-leads
     of: { roles: [member] }
     show: leads
     waits: 2m # the ttl of Patroni's keys and an election
     says: another member that takes writes
-    passesWhen: one of the others leads
+    passesWhen: another member is the leader
 
 tolerances:
   failover:
@@ -730,7 +754,7 @@ rules:
     on: { is: leader }
     passes: size(node.down) < 2 || @successors.exists(c, @staying.exists(m, m.name == c.name))
     says: '"would go down together with every replica that can take over"'
-    passesWhen: a replica that may lead stays up; in synchronous mode, a synchronous one
+    passesWhen: a replica that can take over stays up; in synchronous mode, a synchronous one
     overridable: false
   # Muster chooses the candidate of a switchover. After a plain stop, Patroni may elect any replica that has received everything.
   successor-replays:
@@ -740,9 +764,9 @@ rules:
     unknown: pass # the requirement successor refuses a leader without a replica that streams
     falls: { value: size(@stuckSuccessors), to: "0" }
     says: >-
-      "may be followed by " + @stuckSuccessors.join(" or ") + ", whose replay of the WAL is held up: nothing would be written until it has caught up"
+      "may hand over to " + @stuckSuccessors.join(" or ") + ", whose WAL replay is blocked: no writes would be accepted until it has caught up"
     passesWhen: >-
-      that replica replays again. End the queries there that are in its way, or run SELECT pg_wal_replay_resume() if its replay was paused
+      that replica replays again. End the queries there that block the replay, or run SELECT pg_wal_replay_resume() if its replay was paused
     byHand: on the replica that takes over, replayHeldBy is empty
     recheckBefore: hand-over
     source: "PostgreSQL, Hot Standby: Handling Query Conflicts"
@@ -763,7 +787,7 @@ rules:
       cases:
         - {
             when: '@replayHeldBy == "query"',
-            then: '"cannot replay the WAL that it receives: a query there is in the way"',
+            then: '"cannot replay the WAL that it receives: a query there blocks the replay"',
           }
         - { when: '@replayHeldBy == "pause"', then: '"does not replay the WAL that it receives: its replay is paused"' }
       otherwise: '"replays the WAL that it receives over 30 s late"'
@@ -775,7 +799,7 @@ rules:
     passes:
       let: { neverSynchronous: *never-synchronous }
       is: 'row.role == "standby_leader" || !@strictMode || size(@staying.filter(m, !@neverSynchronous)) >= (node.name in node.down ? 2 : 1)'
-    says: '"leads with synchronous_mode_strict, and no synchronous replica would be left: every commit would wait"'
+    says: '"is the leader with synchronous_mode_strict on, and no synchronous replica would be left: every commit would wait"'
     passesWhen: a leader and a replica that can be synchronous stay up
   paused:
     verbs: [stop, restart, roll]
@@ -834,7 +858,7 @@ checks:
       cases:
         - { when: "!@answers", then: 'unknown("only a running member can check its pg_hba.conf")' }
         - { when: paths.fault != "", then: 'unknown("its configuration does not load")' }
-        - { when: paths.hba == "", then: 'unknown("Patroni has not written its rules under pg_hba yet: reload it")' }
+        - { when: paths.hba == "", then: 'unknown("Patroni has not written its pg_hba rules yet: reload Patroni")' }
         - { when: hba.ok, then: size(hba.lines) == 0 }
       # Without the right to read the view, it counts that the running server has started with this very file.
       otherwise: has(paths.hbaAtStart) && paths.hbaAtStart == paths.hba || unknown(hba.says)
@@ -848,7 +872,7 @@ checks:
     interrupts: true
     passes: size(@archivers) == 0 || !(archiver.state in ["behind", "failing"])
     says: >-
-      archiver.state == "behind" ? "is behind with its WAL archive, and its shutdown waits for the rest: " + archiver.says :
+      archiver.state == "behind" ? "is behind with archiving its WAL, which delays its shutdown: " + archiver.says :
       "is not archiving its WAL: " + archiver.says
     passesWhen: the waiting WAL files are archived
   # The next leader archives only what it writes itself, unless it has archive_mode = always.
@@ -869,12 +893,12 @@ checks:
     passes: "@hasNoSessions || @consumers.all(c, c.stalled)"
     says: >-
       "shuts down only once its logical consumers have confirmed all WAL: " + @consumers.map(c, "slot " + c.slot).join(", ") +
-      ". Stop a consumer first if it confirms only now and then"
+      ". Stop a consumer first if it confirms WAL only at long intervals"
     passesWhen: no logical consumer is connected
   streams-confirm:
     passes: "@hasNoSessions || !@slotless.exists(c, c.stalled)"
     says: >-
-      "streams WAL to a client that has confirmed only whole files, for which its shutdown would wait: " +
+      "streams WAL to a client that confirms only complete WAL files, for which its shutdown would wait: " +
       @slotless.filter(c, c.stalled).map(c, c.client + " (pid " + string(int(c.pid)) + ")").join(", ")
     passesWhen: that client is stopped; it has no slot, so first make sure that the WAL is archived or kept
   streams-connected:
@@ -886,7 +910,7 @@ checks:
     verbs: [stop, restart]
     on: { is: leader }
     passes: 'patroni.json == null ? unknown("Patroni does not answer") : !has(patroni.json.watchdog_failed)'
-    says: '"would not lead again: Patroni requires a watchdog and cannot use it"'
+    says: '"could not become the leader again: Patroni requires a watchdog and cannot use it"'
     passesWhen: Patroni's user can write to watchdog.device, or watchdog.mode is not required
   backup-ends:
     interrupts: true
@@ -914,9 +938,9 @@ checks:
     passesWhen: they are listed under slots with patronictl edit-config, or dropped if nobody needs them
 
 health:
-  serves: [{ of: { roles: [member] }, show: serving, enough: 1, else: no member confirms writes }]
+  serves: [{ of: { roles: [member] }, show: serving, enough: 1, else: no member can commit writes }]
   costs:
-    member: There is one copy less to take over. If it was the leader, nothing is written until Patroni has promoted a replica.
+    member: There is one replica fewer that could take over. If it was the leader, nothing is written until Patroni has promoted a replica.
   problems:
     no-replay:
       from: [replays]
@@ -939,7 +963,7 @@ health:
       remedy: "Ask whoever paused it whether that work is done. Then, as {user} on a member, run: {patronictl} -c {config} resume {scope}"
     no-watchdog:
       from: [watchdog-usable, successor-watchdog]
-      cost: Patroni does not let a member lead that cannot use its required watchdog, so a failover or restart may end without a leader.
+      cost: Patroni does not promote a member that cannot use its required watchdog, so a failover or restart may end without a leader.
       remedy: On that member, load the watchdog's kernel module, and let Patroni's user write to watchdog.device.
     archive-fails:
       from: [archiver-ends, archive-current, archive-whole]
@@ -976,13 +1000,13 @@ notes:
   no-watchdog:
     verbs: [restart, roll]
     on: { isNot: leader }
-    says: 'has(patroni.json.watchdog_failed) ? ["cannot take the lead: Patroni requires a watchdog and cannot use it"] : []'
+    says: 'has(patroni.json.watchdog_failed) ? ["cannot become the leader: Patroni requires a watchdog and cannot use it"] : []'
   delayed-replica:
     verbs: [restart, roll]
     on: { isNot: leader }
     says: >-
       has(postgres.delayed) && postgres.delayed ?
-      ["has a recovery_min_apply_delay: after its restart it may receive nothing for that long. Only the tag nofailover keeps it from ever taking the lead"] : []
+      ["has a recovery_min_apply_delay: after its restart it may receive no WAL for that long. Only the tag nofailover keeps it from becoming the leader"] : []
   other-paths:
     verbs: [stop, restart, roll]
     says:
@@ -1016,7 +1040,7 @@ discovery:
     - for: tls
       probe: patroni
       when: option.scheme == "https" && @needed
-      says: They are for its REST API
+      says: These TLS settings are for Patroni's REST API
       pins:
         tlsCa: 'option.tlsCa == "" ? @set.ca : ""'
         tlsCert: "@set.certificate"
@@ -1070,10 +1094,10 @@ discovery:
 shortcuts:
   no-catch-up:
     overrides: [replica-lag]
-    cost: "a replica that lags is stopped as it is, so only the leader's disk has the last writes"
+    cost: "a lagging replica is stopped before it has caught up, so only the leader's disk has the last writes"
 
 boot:
-  risk: a replica whose host boots first may take the lead without the last writes, and so may a restored snapshot
+  risk: a replica whose host boots first may become the leader without the last writes, and so may a restored snapshot
 
 procedures:
   stop:
@@ -1085,7 +1109,7 @@ procedures:
         firstWith: has-dirty-buffers
         do: take-checkpoint
         within: 30m
-        why: "the leader's shutdown would write its dirty buffers while no write is accepted"
+        why: "a checkpoint now shortens the outage, because the leader's shutdown has fewer dirty buffers to write"
       - phase: Replicas
         on: { isNot: leader }
         do: stop
@@ -1153,7 +1177,7 @@ procedures:
         do: restart-postgres
         requires: [member-floor, others-up, successor]
         loadsSettings: true
-        warns: "A limit was lowered, so the leader's PostgreSQL is restarted in place first. It takes no writes for a few seconds then."
+        warns: "A limit such as max_connections was lowered, so the leader's PostgreSQL is first restarted in place. Writes fail for a few seconds meanwhile."
         within: 5m
         why: "only a primary can start with a lower limit"
       - phase: Replay
@@ -1162,7 +1186,7 @@ procedures:
         do: check-replay
         until: limits-replayed
         within: 5m
-        why: "a replica that is restarted earlier keeps the higher limit"
+        why: "a replica that restarts before it has replayed the change keeps the higher limit"
     phases:
       - phase: Hand over
         on: { is: leader }
@@ -1175,9 +1199,9 @@ procedures:
         requires: [member-floor, others-up]
         meanwhile: [others-serve]
         within: 5m
-        why: "one copy at a time"
+        why: "only one member is down at a time, so that the others keep serving"
       - phase: Start
         do: start
         meanwhile: [others-serve]
         within: 15m
-        why: "the next node may stop only when this one receives every write again"
+        why: "the next node may stop only when this one is replicating again"

@@ -38,7 +38,9 @@ export function parseAnswer(bytes: Buffer, commands = 1): Answer {
     if (type === "D") rows.push(parseRow(body, columns));
     if (type === "E") error ||= /(?:^|\0)M([^\0]+)/.exec(body.toString())?.[1] ?? "it gave no reason";
     if (type === "R" && body.readInt32BE() !== 0)
-      throw new Error("it asks for a password, which it does not ask of its own user: check the option user");
+      throw new Error(
+        "PgBouncer asks for a password, which it does not do for the account that runs it: check the option user",
+      );
   }
   return { rows, error, isComplete: false };
 }

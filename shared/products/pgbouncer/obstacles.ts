@@ -65,7 +65,7 @@ async function checkLine(
     const findings = [...checkFile(locateFile(folder, line.file)), ...(await reach(port))];
     return line.key === "*" ? [...findings, { kind: "caveat", why: WILDCARD }] : findings;
   } catch (error) {
-    const passesWhen = `the host of ${database} stands in a file that PgBouncer's user may write`;
+    const passesWhen = `the host of ${database} is set in a file that PgBouncer's user may write`;
     return [{ kind: "impossible", why: describeError(error), passesWhen }];
   }
 }

@@ -16,27 +16,59 @@ servers:
     inspect: pgbouncer/settings
 
 options:
-  unit: { type: text, pattern: "[A-Za-z0-9][A-Za-z0-9._@-]*", default: pgbouncer, why: "its service" }
-  user: { type: user, default: postgres, decidedBy: host, found: found.pgbouncer.user, why: "runs PgBouncer" }
-  port: { type: port, default: 6432, found: int(found.pgbouncer.settings.port), why: "listen_port" }
-  socket: { type: path, default: /var/run/postgresql, found: found.pgbouncer.settings.socket, why: "unix_socket_dir" }
+  unit: { type: text, pattern: "[A-Za-z0-9][A-Za-z0-9._@-]*", default: pgbouncer, why: "the systemd unit of PgBouncer" }
+  user:
+    type: user
+    default: postgres
+    decidedBy: host
+    found: found.pgbouncer.user
+    why: "the account that runs PgBouncer"
+  port:
+    type: port
+    default: 6432
+    found: int(found.pgbouncer.settings.port)
+    why: "PgBouncer's port (`listen_port`)"
+  socket:
+    type: path
+    default: /var/run/postgresql
+    found: found.pgbouncer.settings.socket
+    why: "the folder of PgBouncer's Unix socket (`unix_socket_dir`)"
   config:
     type: path
     default: /etc/pgbouncer/pgbouncer.ini
     found: found.pgbouncer.settings.config
-    why: "a database that names the leader's host is changed there after a switchover"
+    why: "PgBouncer's configuration file. After a switchover, Muster changes the host of each database there that names the old leader"
   folder:
-    { type: path, default: "", decidedBy: host, found: found.pgbouncer.folder, why: "its working directory, if not /" }
+    type: path
+    default: ""
+    decidedBy: host
+    found: found.pgbouncer.folder
+    why: "PgBouncer's working directory, if it is not /"
   program:
     type: path
     default: /usr/sbin/pgbouncer
     decidedBy: host
     found: found.pgbouncer.program
-    why: "checks the configuration before a switchover"
-  agent: { type: path, default: /usr/bin/muster-agent, decidedBy: host, why: "sends the console's commands" }
-  pauseLimit: { type: duration, default: 30s, why: "a timer on its host ends each pause within this time" }
-  leaderBackends: { type: text, pattern: &list "[A-Za-z0-9._:,-]*", default: "", why: "set by the controller" }
-  nodeAddresses: { type: text, pattern: *list, default: "", why: "set by the controller" }
+    why: "the path of pgbouncer, with which Muster checks the configuration before a switchover"
+  agent:
+    type: path
+    default: /usr/bin/muster-agent
+    decidedBy: host
+    why: "the path of muster-agent, which sends the commands to PgBouncer's admin console"
+  pauseLimit:
+    type: duration
+    default: 30s
+    why: "the longest time for which clients are paused. A timer on PgBouncer's host ends each pause within it"
+  leaderBackends:
+    type: text
+    pattern: &list "[A-Za-z0-9._:,-]*"
+    default: ""
+    why: "the databases that must point to the leader. The controller sets this option"
+  nodeAddresses:
+    type: text
+    pattern: *list
+    default: ""
+    why: "the addresses of the cluster's nodes. The controller sets this option"
 
 endpoints:
   console: { run: ["{agent}", call, pgbouncer, "{user}", "{socket}", "{port}"] }
@@ -54,7 +86,7 @@ actions:
     run: [route, "{backends}", "{address}", "{config}", "{folder}", "{paused}"]
     parameters:
       backends: *names
-      address: { pattern: "[A-Za-z0-9:][A-Za-z0-9._:-]*", why: "of the leader" }
+      address: { pattern: "[A-Za-z0-9:][A-Za-z0-9._:-]*", why: "the leader's address" }
       paused: { pattern: *list, why: "databases that are resumed with the reload" }
 
 probes:

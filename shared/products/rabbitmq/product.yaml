@@ -31,74 +31,72 @@ servers:
       givenDistribution: [RABBITMQ_DIST_PORT]
 
 options:
-  unit: { default: rabbitmq-server, why: "Debian's name for it" }
+  unit: { default: rabbitmq-server, why: "the systemd unit of RabbitMQ; the default is Debian's name" }
   user:
-    {
-      type: user,
-      default: rabbitmq,
-      decidedBy: host,
-      found: found.node.user,
-      why: "has the cookie, and owns the files",
-    }
+    type: user
+    default: rabbitmq
+    decidedBy: host
+    found: found.node.user
+    why: "the account that has the Erlang cookie and owns RabbitMQ's files"
   ctl:
-    {
-      type: path,
-      default: /usr/sbin/rabbitmqctl,
-      found: '@toolFolders.map(f, f + "/rabbitmqctl")',
-      why: "reports the cluster status",
-    }
+    type: path
+    default: /usr/sbin/rabbitmqctl
+    found: '@toolFolders.map(f, f + "/rabbitmqctl")'
+    why: "the path of rabbitmqctl, with which Muster reads the cluster status"
   erlCall:
     type: path
     default: /usr/bin/erl_call
     found: '["/usr/bin/erl_call", found.node.processes[0].home + "/erl_call"]'
-    why: "reads the status of a healthy node without starting an Erlang VM"
+    why: "the path of erl_call, with which Muster reads the status of a healthy node without starting an Erlang VM"
   upgrade:
     type: path
     default: /usr/sbin/rabbitmq-upgrade
     found: '@toolFolders.map(f, f + "/rabbitmq-upgrade")'
-    why: "waits for copies to catch up"
+    why: "the path of rabbitmq-upgrade, with which a roll waits until every quorum queue can spare the node"
   # What the unit tells the server, and the tools would not know.
   cookieHome:
-    { type: path, default: "", decidedBy: host, found: "@set.cookieHome", why: "the folder of .erlang.cookie" }
+    type: path
+    default: ""
+    decidedBy: host
+    found: "@set.cookieHome"
+    why: "the folder that contains .erlang.cookie"
   variables:
     type: path
     default: ""
     decidedBy: host
     found: 'has(@set.variables) ? @set.variables : ""'
-    why: "RABBITMQ_CONF_ENV_FILE, if the unit sets it"
+    why: "the value of RABBITMQ_CONF_ENV_FILE, if the unit sets it"
   nodeName:
     type: text
     pattern: "[A-Za-z0-9_][A-Za-z0-9@._-]*"
     default: ""
     found: 'has(@set.givenName) ? @set.givenName : ""'
-    why: "RABBITMQ_NODENAME, if the unit sets it"
+    why: "the value of RABBITMQ_NODENAME, if the unit sets it"
   longNames:
     type: text
     pattern: "true|false"
     default: ""
     found: 'has(@set.longNames) ? @set.longNames : ""'
-    why: "RABBITMQ_USE_LONGNAME, if the unit sets it"
+    why: "the value of RABBITMQ_USE_LONGNAME, if the unit sets it"
   epmdPort:
     type: text
     pattern: "[0-9]{1,5}"
     default: ""
     decidedBy: host
     found: 'has(@set.epmdPort) ? @set.epmdPort : ""'
-    why: "ERL_EPMD_PORT, if it is set"
+    why: "the value of ERL_EPMD_PORT, if it is set"
   logs:
-    {
-      type: path,
-      default: /var/log/rabbitmq,
-      decidedBy: host,
-      found: "@set.logs",
-      why: "RABBITMQ_LOG_BASE; a pause quotes it",
-    }
+    type: path
+    default: /var/log/rabbitmq
+    decidedBy: host
+    found: "@set.logs"
+    why: "RabbitMQ's log folder (RABBITMQ_LOG_BASE), from which Muster quotes errors when a run pauses"
   data:
     type: path
     default: /var/lib/rabbitmq/mnesia
     decidedBy: host
     found: "@set.data"
-    why: "RABBITMQ_MNESIA_BASE: has a folder for each node"
+    why: "RabbitMQ's data folder (RABBITMQ_MNESIA_BASE), which has a subfolder for each node"
   # A port in its files counts only once the process listens on it.
   port:
     type: port
@@ -108,18 +106,27 @@ options:
         all: '@set.ports.split(" ").map(p, int(p))'
         named: "int(option.port) in @all ? int(option.port) : @all[0]"
       is: &open-port '!found.node.running || found.node.ports.exists(open, int(open) == @named) ? @named : unknown("not open")'
-    why: "AMQP; its port for TLS if there is no other"
+    why: "the AMQP port; the TLS port if the node has no other"
   clusterPort:
     type: port
     default: 25672
     found: { let: { named: int(@set.distribution) }, is: *open-port }
-    why: "port for traffic between members"
-  address: { type: address, port: port, why: "where it accepts clients" }
-  clusterAddress: { type: address, port: clusterPort, why: "where erl_call reaches it" }
-  settings: { type: path, default: /etc/rabbitmq, found: "@set.settings", why: "the folder of rabbitmq.conf" }
-  otherUnits: { type: names, default: [], why: "units of other RabbitMQ nodes on the same hosts" }
+    why: "the port for traffic between the members"
+  address: { type: address, port: port, why: "the address on which the node accepts clients" }
+  clusterAddress: { type: address, port: clusterPort, why: "the address at which erl_call reaches the node" }
+  settings:
+    type: path
+    default: /etc/rabbitmq
+    found: "@set.settings"
+    why: "the folder that contains rabbitmq.conf"
+  otherUnits:
+    type: names
+    default: []
+    why: "the systemd units of other RabbitMQ nodes on these hosts, whose processes Muster ignores"
   othersWithin:
-    { type: duration, default: 10m, why: "how long a roll waits before each member for the others to be up" }
+    type: duration
+    default: 10m
+    why: "how long a roll waits, before it stops a member, for the other members to be up"
 
 endpoints:
   server:
@@ -360,7 +367,7 @@ running:
 
 conditions:
   up:
-    says: accepts clients, in one cluster with the others that run
+    says: accepts clients, clustered with the other running nodes
     byHand:
       unit: the unit is active
       cluster: this node and a majority of the members run; it has no alarm and is not under maintenance; there are no partitions
@@ -385,7 +392,7 @@ conditions:
           (size(cluster.members) <= 2 || size(cluster.running_nodes) + size(node.without) >= size(cluster.members))
         says: '@running + " run"'
         else: >-
-          "it reaches only " + @running + ", no majority: start " +
+          "it reaches only " + @running + ", which is not a majority: start " +
           cluster.members.filter(n, !(n in cluster.running_nodes)).join(", ") + " or repair the network"
       - that: size(cluster.partitions) == 0
         else: >-
@@ -455,7 +462,7 @@ rules:
     says: >-
       "holds queues that would lose their majority, such as " + @criticalQueues.map(q, q.name + " in " + q.vhost +
       " (" + string(size(q.online)) + " of " + string(size(q.members)) + " replicas online)")[0]
-    passesWhen: their other replicas are online, or they have more (rabbitmq-queues grow, rabbitmq-streams add_replica)
+    passesWhen: their other replicas are online, or more replicas are added (rabbitmq-queues grow, rabbitmq-streams add_replica)
   # Each of two such nodes still counts a majority, with the node that reaches both.
   members-linked:
     verbs: [roll]
@@ -467,7 +474,7 @@ rules:
   replicas-online:
     verbs: [status]
     passes: size(@offlineReplicas) == 0
-    says: '"runs, but its replicas of some queues do not, such as that of " + @offlineReplicas[0].name + " in " + @offlineReplicas[0].vhost'
+    says: '"is up, but its replicas of some queues are not running, such as that of " + @offlineReplicas[0].name + " in " + @offlineReplicas[0].vhost'
     passesWhen: those replicas run
   outside-unit:
     passes: "!@stray"
@@ -547,7 +554,7 @@ rules:
         - when: size(@discs) == 0
           then: '"is left out, and the others are RAM nodes, which cannot boot without a disc node"'
         - when: "@planned.all(p, p.left.line == null)"
-          then: '"is left out, and none of the others has a record of who stopped last in " + option.data'
+          then: '"is left out, and none of the others has a record of which node stopped last in " + option.data'
       otherwise: >-
         "is left out, and was still running when each of the others stopped: they wait for it, and give up after some minutes. " +
         "Last of them to stop: " + @last.map(p, p.node.name).join(" or ")
@@ -573,7 +580,7 @@ checks:
     passes:
       cases:
         - { when: unit.active != "active", then: "true" }
-        - { when: size(@nextNames) == 0, then: 'unknown("the name of its next start was not read")' }
+        - { when: size(@nextNames) == 0, then: 'unknown("the node name for its next start could not be read")' }
         - { when: size(@blankFolders) > 0, then: "false" }
       otherwise: 'cluster.appRunning ? @nextNames[0] in cluster.members : unknown("RabbitMQ is stopped inside its Erlang VM")'
     says: >-
@@ -594,7 +601,7 @@ checks:
     passes: unit.active != "active" || size(@classicQueues) == 0
     says: >-
       "holds classic queues, such as " + @classicQueues[0].name + " in " + @classicQueues[0].vhost +
-      ": unless mirrored, they are unavailable during its turn"
+      ": unless mirrored, they are unavailable while it is down"
     passesWhen: they are quorum queues
   # Only a warning: the node boots without the plugin, and logs nothing.
   plugins-installed:
@@ -614,7 +621,7 @@ health:
       remedy: Repair the network or the firewall between those nodes (ports {clusterPort} and 4369). Stop no other node until then.
     replica-offline:
       from: [replicas-online]
-      cost: Those queues have one copy less. If another of their nodes stops, they may lose their majority, and then take and deliver no messages.
+      cost: Those queues have one replica fewer. If another of their nodes stops, they may lose their majority, and then take and deliver no messages.
       remedy: >-
         Read that node's log for the cause, such as a full disk. rabbitmq-queues quorum_status shows the replicas of a queue.
         Stop no other node, and delete no replica, until a majority is safe.

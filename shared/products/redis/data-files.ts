@@ -46,7 +46,7 @@ export async function readSnapshot(host: InspectedHost, path: string, size: numb
   const first = await readRange(host, path, 0, HEADER_BYTES);
   const last = size <= HEADER_BYTES ? first : await readRange(host, path, size - TRAILER_BYTES, size);
   const isWhole = isTrailer(last.subarray(-TRAILER_BYTES));
-  return { header: parseHeader(first), damage: isWhole ? "" : `${path} lacks the end of a snapshot` };
+  return { header: parseHeader(first), damage: isWhole ? "" : `${path} is an incomplete snapshot` };
 }
 
 export interface LastWrites {

@@ -29,16 +29,25 @@ servers:
     inspect: redis/find
 
 options:
-  unit: { pattern: &unit-name "[A-Za-z0-9][A-Za-z0-9@._-]*", default: redis-server, why: "the server's unit" }
-  sentinelUnit: { type: text, pattern: *unit-name, default: redis-sentinel, why: "Sentinel's unit" }
-  otherUnits: { type: names, default: [], why: "services on the same hosts that run a server of another cluster" }
-  otherSentinelUnits: { type: names, default: [], why: "and those that run another Sentinel" }
+  unit:
+    pattern: &unit-name "[A-Za-z0-9][A-Za-z0-9@._-]*"
+    default: redis-server
+    why: "the systemd unit of the Redis or Valkey server"
+  sentinelUnit: { type: text, pattern: *unit-name, default: redis-sentinel, why: "the systemd unit of Sentinel" }
+  otherUnits:
+    type: names
+    default: []
+    why: "other systemd units on these hosts that run a server of another cluster, whose processes Muster ignores"
+  otherSentinelUnits:
+    type: names
+    default: []
+    why: "other systemd units on these hosts that run an unrelated Sentinel, whose processes Muster ignores"
   user:
     type: user
     default: redis
     decidedBy: host
     found: "has(found.server) ? found.server.user : found.sentinel.user"
-    why: "runs both, and owns their files"
+    why: "the account that runs the server and Sentinel, and owns their files"
   cli:
     type: path
     default: /usr/bin/redis-cli
@@ -46,37 +55,37 @@ options:
     found:
       let: { home: "has(found.server) ? found.server.home : found.sentinel.home" }
       is: '[@home + "/redis-cli", @home + "/valkey-cli", "/usr/bin/redis-cli", "/usr/bin/valkey-cli", "/usr/local/bin/redis-cli"]'
-    why: "redis-cli or valkey-cli"
+    why: "the path of redis-cli or valkey-cli"
   config:
     type: path
     default: /etc/redis/redis.conf
     decidedBy: host
     found: found.server.settings.config
-    why: "the server's configuration"
+    why: "the server's configuration file"
   # `user` rewrites it, so no other user may choose it.
   sentinelConfig:
     type: path
     default: /etc/redis/sentinel.conf
     decidedBy: host
     found: 'found.sentinel.user in [option.user, "root"] ? found.sentinel.settings.config : unknown("another user")'
-    why: "Sentinel's configuration"
+    why: "Sentinel's configuration file"
   logs:
     type: path
     default: /var/log/redis
     decidedBy: host
     found: "@own.settings.logs"
-    why: "the folder of `logfile`; a pause quotes it"
+    why: "the folder of `logfile`. Muster quotes errors from the logs there when a run pauses"
   data:
     type: path
     default: /var/lib/redis
     found: found.server.settings.dir
-    why: "the server's `dir`: a container that uses it runs this node"
+    why: "the server's data folder (`dir`). A server in a container counts as this node if it uses this folder"
   masterName:
     type: text
     pattern: "[A-Za-z0-9._-]+"
     default: mymaster
     found: 'option.masterName in @monitored ? option.masterName : size(@monitored) == 1 ? @monitored[0] : unknown("several")'
-    why: "the name after `sentinel monitor`"
+    why: "the name under which the Sentinels monitor this master, as written after `sentinel monitor`"
   # A port that was changed in the file counts only once the process listens on it.
   serverPort:
     type: port
@@ -87,29 +96,64 @@ options:
         named: &named-port >-
           int(has(@one.settings.tlsPort) && (option.tlsCa != "" || @one.settings.port == "0") ? @one.settings.tlsPort : @one.settings.port)
       is: &open-port '!@one.running || @one.ports.exists(open, int(open) == @named) ? @named : unknown("not open")'
-    why: "the port of every server; with TLS its tls-port"
+    why: "the port of every server; with TLS, its tls-port"
   sentinelPort:
     type: port
     default: 26379
     found: { let: { one: found.sentinel, named: *named-port }, is: *open-port }
-    why: "the port of Sentinel; with TLS its tls-port"
-  address: { type: address, port: serverPort, server: server, why: "where the agent reaches the server" }
-  sentinelAddress: { type: address, port: sentinelPort, server: sentinel, why: "where the agent reaches Sentinel" }
+    why: "the port of Sentinel; with TLS, its tls-port"
+  address: { type: address, port: serverPort, server: server, why: "the address at which the agent reaches the server" }
+  sentinelAddress:
+    type: address
+    port: sentinelPort
+    server: sentinel
+    why: "the address at which the agent reaches Sentinel"
   sentinelHosts:
     type: text
     pattern: "[A-Za-z0-9:][A-Za-z0-9.: -]*"
     default: 127.0.0.1
-    why: "the Sentinels that a hand-over tries, separated by spaces; needed if a server's host has none"
-  login: { type: text, pattern: "[A-Za-z0-9._-]+", default: "", why: "ACL user on servers; not set: default" }
-  passwordFile: { type: path, default: "", decidedBy: host, why: "holds its password" }
-  sentinelLogin: { type: text, pattern: "[A-Za-z0-9._-]+", default: "", why: "ACL user on Sentinels; not set: default" }
-  sentinelPasswordFile: { type: path, default: "", decidedBy: host, why: "holds its password" }
-  tlsCa: { type: path, default: "", decidedBy: host, why: "the CA of the servers' certificates; if set, TLS is used" }
-  tlsCert: { type: path, default: "", decidedBy: host, why: "the client certificate, for tls-auth-clients" }
-  tlsKey: { type: path, default: "", decidedBy: host, why: "its key; `user` must be able to read it" }
-  pauseSeconds: { type: number, min: 2, default: 3, why: "how long a hand-over holds writes for replicas to catch up" }
-  othersWithin: { type: duration, default: 10m, why: "how long a roll waits before each node for the others" }
-  backupWithin: { type: duration, default: 30m, perRun: true, why: "how long a stop waits for a snapshot" }
+    why: "the addresses of the Sentinels that Muster may ask for a failover, separated by spaces. Needed if a server's host has no Sentinel"
+  login:
+    type: text
+    pattern: "[A-Za-z0-9._-]+"
+    default: ""
+    why: "the ACL user as which Muster logs in to the servers; if not set, the user default"
+  passwordFile: { type: path, default: "", decidedBy: host, why: "the file with the password for the servers" }
+  sentinelLogin:
+    type: text
+    pattern: "[A-Za-z0-9._-]+"
+    default: ""
+    why: "the ACL user as which Muster logs in to the Sentinels; if not set, the user default"
+  sentinelPasswordFile:
+    type: path
+    default: ""
+    decidedBy: host
+    why: "the file with the password for the Sentinels"
+  tlsCa:
+    type: path
+    default: ""
+    decidedBy: host
+    why: "the CA file that verifies the servers' certificates. If it is set, Muster connects with TLS"
+  tlsCert: { type: path, default: "", decidedBy: host, why: "the client certificate, needed with tls-auth-clients" }
+  tlsKey:
+    type: path
+    default: ""
+    decidedBy: host
+    why: "the private key of `tlsCert`, which `user` must be able to read"
+  pauseSeconds:
+    type: number
+    min: 2
+    default: 3
+    why: "how many seconds a hand-over pauses writes so that the replicas can catch up"
+  othersWithin:
+    type: duration
+    default: 10m
+    why: "how long a roll waits, before it stops a node, for the other nodes to be up"
+  backupWithin:
+    type: duration
+    default: 30m
+    perRun: true
+    why: "how long a stop waits for a snapshot that is being written or sent"
 
 endpoints:
   # A node with one role names its unit twice.
@@ -530,7 +574,7 @@ conditions:
     flaps: &flaps { of: '@units.map(u, string(u.restarts)).join(" ")', most: 2 }
     lastError: >-
       errors.text.contains("check-aof")
-      ? "Stop its unit before any repair: a master that starts with a cut file makes its replicas lose the same writes. See \"A damaged copy\" in docs/products/redis.md" : ""
+      ? "Stop its unit before any repair: a master that starts with a truncated file makes its replicas lose the same writes. See \"A damaged copy\" in docs/products/redis.md" : ""
 
   ready:
     says: up, and Sentinel can fail over
@@ -540,7 +584,7 @@ conditions:
       - *sentinel-up
       - on: [sentinel]
         that: sentinel.hasQuorum && !sentinel.tilt
-        else: 'sentinel.tilt ? "Sentinel is in TILT mode" : "Sentinel reaches too few others (SENTINEL CKQUORUM)"'
+        else: 'sentinel.tilt ? "Sentinel is in TILT mode" : "Sentinel reaches too few other Sentinels (SENTINEL CKQUORUM)"'
     failed: *failed
     flaps: *flaps
 
@@ -576,7 +620,7 @@ conditions:
       - on: [server]
         that: unit.active == "active" && @leads
         says: '"it is the master now"'
-        passesWhen: it is a replica. Abort, and begin again, so that it hands over first
+        passesWhen: it is a replica. Abort the run and start it again, so that this node hands over first
 
   leads:
     says: is the master
@@ -592,9 +636,9 @@ conditions:
     says: a replica of the new master
     state: following another master
     all:
-      - { that: "@linked", says: '"replica of " + server.master', else: '"it follows no other master"' }
+      - { that: "@linked", says: '"replica of " + server.master', else: '"it is not replicating from another master"' }
       - { that: size(server.replicas) == 0, else: '"a replica still replicates from it"' }
-      - { that: disk.master == server.master, else: '"its configuration does not name the new master: CONFIG REWRITE"' }
+      - { that: disk.master == server.master, else: '"its configuration lacks the new master; run CONFIG REWRITE"' }
       - *sentinel-up
 
 bindings:
@@ -693,7 +737,7 @@ rules:
     verbs: [stop, restart]
     on: { roles: [sentinel] }
     passes: watcher.mainPid == 0 || size(sentinel.monitored) == 1
-    says: '"monitors " + sentinel.monitored.join(", ") + ": all of them lose this Sentinel"'
+    says: '"monitors " + sentinel.monitored.join(", ") + ": all of these masters would lose this Sentinel"'
     passesWhen: its Sentinel monitors only {masterName}
 
   # Would a stopped server keep its data?
@@ -717,7 +761,7 @@ rules:
     on: { roles: [server] }
     passes: "@down || !server.rewriting"
     falls: { value: "server.rewriting ? 1 : 0", to: "0" }
-    says: '"is rewriting its append-only file, and would not exit if that is its first"'
+    says: '"is rewriting its append-only file, and would not exit if this is its first such file"'
     passesWhen: aof_rewrite_in_progress and aof_rewrite_scheduled are 0 in INFO persistence
     recheck: true
   config-read-only:
@@ -778,7 +822,7 @@ rules:
         lacksNothing: "@elected.all(master, @otherServers.all(p, (p.node.member != null ? p.node.member : p.node.host) != master || p.disk.empty || @sameHistory))"
       is: "!@down || @claimHolds && @lacksNothing"
     says: '"may lack writes of " + @elected.filter(master, master != @address)[0] + ", the last master in the files of the Sentinels"'
-    passesWhen: --leader names that node or, if its data are lost, one of its replicas. Back up every data folder before you override a refusal
+    passesWhen: --leader names that node or, if its data is lost, one of its replicas. Back up every data folder before you override a refusal
   # After a repair the server starts without what was cut off, and its replicas copy that.
   copy-damaged:
     verbs: [start, restart]
@@ -792,7 +836,7 @@ rules:
           @bestCopies[0] + " has every write before the damage: give --leader " + @bestCopies[0] + " --without " + node.name
       is: '"has a damaged copy: " + @damage + ". " + @instead'
     passesWhen: >-
-      a whole copy starts first. Back up every data folder, and keep this server's unit stopped: if it starts after redis-check-aof --fix,
+      an undamaged copy starts first. Back up every data folder, and keep this server's unit stopped: if it starts after redis-check-aof --fix,
       the replicas lose what was cut off. See "A damaged copy" in docs/products/redis.md
   log-behind:
     verbs: [start, restart]
@@ -817,10 +861,10 @@ rules:
         - "!tail.writtenSinceBoot && (disk.syncsAlways || @followers.all(p, p.disk.writtenMs + 5000.0 < disk.writtenMs))"
         - "!disk.syncsAlways && size(@laterCopies) > 0" # later-write refuses it
     says: >-
-      "may lack writes: the end of its append-only file cannot be aligned with that of " + @followers.map(p, p.node.name).join(" or ") +
-      ", and no muster stop recorded the file as it is"
+      "may lack writes: the end of its append-only file cannot be matched with that of " + @followers.map(p, p.node.name).join(" or ") +
+      ", and no muster stop has recorded the file in its present state"
     passesWhen: >-
-      the longest copy is named. Back up every data folder. If this file was cut, as by redis-check-aof --fix, give --leader REPLICA
+      the server with the longest append-only file starts first. Back up every data folder. If this file was truncated, as by redis-check-aof --fix, give --leader REPLICA
       --override not-last-master --override leader-behind. Override this rule only if the master ran longer than its replicas
   # A power loss takes what was not yet synced, and each host syncs at its own moment. Clocks differ too, so a person decides.
   later-write:
@@ -832,7 +876,7 @@ rules:
       "may have lost its last writes: its append-only file ends at " + disk.written + ", and another command was written later on " +
       @laterCopies.map(p, p.node.name + " (" + p.disk.written + ")").join(" and ")
     passesWhen: >-
-      the server whose file goes furthest is named. Back up every data folder, and compare the ends of the newest .incr.aof files with tail.
+      the server whose append-only file has the latest writes starts first. Back up every data folder, and compare the ends of the newest .incr.aof files with tail.
       For a replica, give --leader NODE --override not-last-master --override leader-behind
   snapshot-only:
     verbs: [stop, restart]
@@ -852,7 +896,7 @@ rules:
     on: { roles: [server] }
     about: every
     passes: '!@down || !peers.exists(p, has(p.server) && p.server.role == "master" && !p.server.loading && p.server.empty) || disk.empty'
-    says: '"has data, and would replace them with those of a master without any key"'
+    says: '"has data, and would lose it by replicating from a master that has no keys"'
     passesWhen: after muster stop, the cluster is started with --leader and this node
 
   # Can the cluster do without this node during a roll, and does it come back as a replica?
@@ -883,7 +927,7 @@ rules:
     unknown: pass # the hand-over checks it again
     overridable: false
     says: '"cannot hand over safely: a Sentinel lists one replica as " + @listedTwice[0].join(" and ")'
-    passesWhen: each Sentinel got SENTINEL RESET {masterName}, 30 s apart. With announce-hostnames, give every server its name as replica-announce-ip
+    passesWhen: SENTINEL RESET {masterName} was run on each Sentinel, 30 s apart. With announce-hostnames, give every server its name as replica-announce-ip
   no-local-sentinel:
     verbs: [roll]
     on: { is: leader }
@@ -904,7 +948,7 @@ rules:
     passes:
       let: { staying: "peers.filter(p, has(p.sentinel) && !(p.node.name in node.down))" }
       is: watcher.mainPid == 0 || @staying.all(p, double(size(@staying)) >= p.sentinel.quorum && 2.0 * double(size(@staying)) > p.sentinel.known)
-    says: '"would leave too few Sentinels for a failover: the quorum is " + string(int(sentinel.quorum)) + ", and it knows " + string(int(sentinel.known))'
+    says: '"would leave too few Sentinels for a failover: the quorum is " + string(int(sentinel.quorum)) + ", of " + string(int(sentinel.known)) + " known Sentinels"'
     passesWhen: the quorum and a majority stay up. Declare every Sentinel; SENTINEL RESET {masterName} forgets those that are gone
   # A cache may keep no files, or keep them in memory. With appendonly every server that has run has files.
   data-missing:
@@ -998,12 +1042,12 @@ checks:
 health:
   serves: [{ of: { roles: [server] }, show: leads, enough: 1, else: no server is master }]
   costs:
-    server: There is one copy less to take over. If it was the master, nothing is written until the Sentinels have promoted a replica.
+    server: There is one replica fewer that could take over. If it was the master, nothing is written until the Sentinels have promoted a replica.
     sentinel: A failover needs the quorum and a majority of all Sentinels.
   problems:
     saves-fail:
       from: [saves-fail]
-      cost: Its newest data are only in memory, and by default a master refuses writes meanwhile.
+      cost: Its newest data is only in memory, and by default a master refuses writes meanwhile.
       remedy: >-
         Do not restart it. Read its log for the cause, and make room in its data folder or correct the permissions.
         Then run BGSAVE, and with appendonly also BGREWRITEAOF.
@@ -1035,7 +1079,7 @@ health:
       remedy: Let {user} write {config} and its folder, remove any replicaof line from included files, and run CONFIG REWRITE on that server.
     cannot-follow:
       from: [can-follow, follows-with-tls]
-      cost: After a restart or a failover this server would not replicate, so the master would have one copy less.
+      cost: After a restart or a failover this server would not replicate, so the master would have one replica fewer.
       remedy: Set masterauth, or tls-replication yes, on that server with CONFIG SET, and then run CONFIG REWRITE.
     users-differ:
       from: [same-users]
@@ -1113,7 +1157,7 @@ notes:
     verbs: [start, restart]
     on: { is: leader }
     says: >-
-      @isUncompared && @damage == "" ? ["was not checked for lost writes: the end of its append-only file cannot be aligned with another server's"] : []
+      @isUncompared && @damage == "" ? ["was not checked for lost writes: the end of its append-only file cannot be matched with another server's"] : []
   restarts-itself:
     verbs: [stop, restart, roll]
     on: { is: leader }
@@ -1125,7 +1169,7 @@ notes:
 layout:
   # The master's listing has the replicas. Only a Sentinel's file has the other Sentinels.
   toldBy: [sentinel]
-  forgetsWhen: each Sentinel got SENTINEL RESET {masterName}, 30 s apart
+  forgetsWhen: SENTINEL RESET {masterName} was run on each Sentinel, 30 s apart
   members:
     let:
       others: found.sentinel.settings.known.split(" ").map(one, one.split(",")).filter(one, one[0] == option.masterName && one[1] == "sentinel")
@@ -1168,7 +1212,7 @@ discovery:
       is: '@hasSentinel ? (@others + [@itself]).join(" ") : unknown("no Sentinel")'
   requires:
     sentinel: >-
-      Redis runs, and no Sentinel was seen watching it. Muster manages it only with Sentinel. If that watches several masters:
+      Redis runs, and no Sentinel was seen watching it. Muster manages it only with Sentinel. If Sentinel watches several masters, name one:
       muster discover redis --option masterName=NAME
   unsupported: >-
     has(found.server) && ("cluster" in @set) || !has(failed.server) && @hasServer && server.cluster ?
@@ -1192,7 +1236,7 @@ discovery:
         sentinelPasswordFile: 'has(found.server) ? "" : @secretFile'
     - for: login
       when: "@needsLogin && !@canCopy"
-      says: ADMIN is a user who may add users
+      says: Replace ADMIN with a user who may add users
       given:
         tls: >-
           ("tlsPort" in @set) && int(@port) == int(@set.tlsPort) ? ["--tls", "--cacert", @set.ca, "--cert", @set.certificate, "--key", @set.key] : []
@@ -1234,13 +1278,13 @@ procedures:
         do: stop
         mode: parallel
         within: 15m
-        why: "without replicas and Sentinels there is no failover"
+        why: "replicas and Sentinels stop first, so that the master's stop causes no failover"
       - phase: Master
         on: { is: leader }
         do: stop
         within: 15m
         remembers: leader
-        why: "the leader takes writes until it stops, so its copy is the newest"
+        why: "the master takes writes until it stops, so its copy is the newest"
   start:
     adopts: true
     phases:
@@ -1274,7 +1318,7 @@ procedures:
         requires: [others-up, member-floor]
         meanwhile: [others-serve]
         within: 15m
-        why: "one node at a time"
+        why: "only one node is down at a time, so that the others keep serving"
       - phase: Start
         do: start
         meanwhile: [others-serve]

@@ -42,7 +42,7 @@ test("with that override in its command, the undo moves the data back without a 
 test("that override starts no member whose data has not arrived in the new folder", LIMIT, async () => {
   await installTask(hosts, database, configure(OLD, NEW), configure(NEW, OLD));
   console.log(await expectExit(hosts, 5, "roll keys --while-down change --override moves-data --yes"));
-  expect((await readPause()).reason).toContain("would begin as a new member");
+  expect((await readPause()).reason).toContain("would start as a new member");
   await expectExit(hosts, 0, "abort keys --undo --yes");
   await expectDataIn(OLD);
 });

@@ -31,7 +31,7 @@ test.for([
 
 test.for([
   { says: "has force-new-cluster set", ...append("  ETCD_FORCE_NEW_CLUSTER=true") },
-  { says: "/var/lib/etcd/new/member/wal, which contains no log", ...append("ETCD_DATA_DIR=/var/lib/etcd/new") },
+  { says: "/var/lib/etcd/new/member/wal, which has no write-ahead log", ...append("ETCD_DATA_DIR=/var/lib/etcd/new") },
   { says: "but listen-peer-urls is http://127.0.0.1:2380", ...append("ETCD_LISTEN_PEER_URLS=http://127.0.0.1:2380") },
 ])("a member that would not rejoin is not stopped: $says", limit, (fault) =>
   expectRefusedBeforeStop(hosts, database, { host: "etcd-2", verbs: ["roll"], ...fault }),

@@ -64,7 +64,7 @@ test("a cluster with a named arbitrator is up, and restarts", limit, async () =>
     await waitForStatus("gal-1", "wsrep_cluster_size", "4");
     await runMuster("plan roll shop");
     await runMuster("status shop --check");
-    expect(await runMuster("restart shop --yes")).toContain("a-witness, taken for an arbitrator");
+    expect(await runMuster("restart shop --yes")).toContain("a-witness, which Muster assumes is an arbitrator");
     await runShell(CLIENT, "systemctl restart witness");
     await waitForStatus("gal-1", "wsrep_cluster_size", "4");
   } finally {

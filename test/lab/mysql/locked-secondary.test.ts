@@ -34,7 +34,7 @@ test("a locked secondary gets no hand-over, whatever its weight", { timeout: 15 
   const releases = [await lockTables(heavy), await lockTables(light)];
   expect(await expectRefusal(hosts, `plan roll ${CLUSTER} --nodes ${primary}`)).toContain("successor-applies");
   await releases[1]?.();
-  expect(await expectRefusal(hosts, `ok-to-stop ${primary}`)).toContain(`may be followed by ${heavy},`);
+  expect(await expectRefusal(hosts, `ok-to-stop ${primary}`)).toContain(`may hand over to ${heavy},`);
   const { stdout } = await muster(hosts, `plan roll ${CLUSTER} --nodes ${primary} -o wide`);
   expect(stdout).toContain(await query(hosts, light, "select @@server_uuid"));
   expect(await readStatus(hosts)).toEqual({ isGreen: true, problems: [] });

@@ -69,7 +69,7 @@ test("while no replica can replay, that is a problem, and the leader may not sto
   const { leader, first, second } = await findRoles();
   const release = await blockReplay([first, second]);
   for (const line of listStops(leader, SCOPE))
-    expect(await expectRefusal(hosts, line), line).toMatch(/may be followed by pg-\d or pg-\d, whose replay/);
+    expect(await expectRefusal(hosts, line), line).toMatch(/may hand over to pg-\d or pg-\d, whose WAL replay/);
   expect(await expectOnlyProblem(hosts, SCOPE, "no-replay")).toMatch(/cannot replay/);
   expect(await findLeader(hosts)).toBe(leader);
   await release();
@@ -81,7 +81,7 @@ test("the switchover passes over a replica that cannot replay", limit, async () 
   const plan = await expectExit(0, `plan roll ${SCOPE} --nodes ${leader} -o wide`);
   const [, usual = ""] = /--candidate (pg-\d)/.exec(plan) ?? [];
   const release = await blockReplay([usual]);
-  expect(await expectRefusal(hosts, `ok-to-stop ${leader}`)).toContain(`may be followed by ${usual},`);
+  expect(await expectRefusal(hosts, `ok-to-stop ${leader}`)).toContain(`may hand over to ${usual},`);
   const roll = expectExit(0, `roll ${SCOPE} --nodes ${leader} --yes`);
   const next = await until("another member takes writes", SEEN_WITHIN_MS, async () => {
     const now = await findLeader(hosts);

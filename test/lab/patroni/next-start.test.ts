@@ -114,7 +114,7 @@ test("a backup tool that confirms only whole files refuses the roll", limit, asy
   const { leader } = await findRoles();
   await hosts.run(leader, ["systemd-run", "--unit=backup", "/usr/bin/python3", "-c", STREAM_WHOLE_FILES]);
   try {
-    await untilPlanNames(hosts, database, "confirmed only whole files");
+    await untilPlanNames(hosts, database, "confirms only complete WAL files");
     expect((await muster(hosts, `roll ${SCOPE} --yes`)).exitCode).toBe(3);
   } finally {
     await hosts.run(leader, ["systemctl", "stop", "backup"]);

@@ -117,7 +117,7 @@ test("only the data that the running member uses passes, under any path", async 
   symlinkSync(data, join(folder, "link"));
   for (const [change, says] of Object.entries({
     "--data-dir link --name other": "",
-    "ETCD_NAME=other": "other.etcd/member/wal, which contains no log",
+    "ETCD_NAME=other": "other.etcd/member/wal, which has no write-ahead log",
     "data-dir: copy": "is not the one that the running server writes",
     "--data-dir=copy --wal-dir=link/member/wal": "is not the database",
   }))

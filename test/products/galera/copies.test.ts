@@ -52,8 +52,8 @@ test.each<[string, Outputs]>([
   ["Unable to lock ./ibdata1 error: 11 (another MariaDB process", { recovered: fail(LOCKED) }],
   ["check wsrep_on", { recovered: print("\n") }],
   ["no UUID:SEQNO", captureCrashed(`${UUID}:`)],
-  ["hold no position in the cluster", captureCrashed(`${ZERO}:999`)],
-  ["hold no position", captureCrashed(`${UUID}:-1`)],
+  ["has no seqno for the cluster", captureCrashed(`${ZERO}:999`)],
+  ["has no seqno", captureCrashed(`${UUID}:-1`)],
 ])("a copy that cannot be read is refused with its cause: %s", (cause, damage) => {
   const made = planFrom("start", [{ ...captureStopped(-1), ...damage }, ...SURVIVORS], "db-1");
   expect(formatRefusals(made)).toContain(cause);

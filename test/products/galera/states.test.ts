@@ -75,7 +75,7 @@ test.each([
 ])("an arbitrator with any name is recognised %s", (_, members) => {
   const made = planFrom("stop", [captureRunning({ members }), captureRunning({ members })]);
   expect(made).toMatchObject({ refused: [], bindings: { first: { node: "db-1", standing: "seen" } } });
-  expect(made.notes.join()).toContain("a-witness, taken for an arbitrator");
+  expect(made.notes.join()).toContain("a-witness, which Muster assumes is an arbitrator");
 });
 
 test("an undeclared member that serves clients is no arbitrator, whatever its name", () => {

@@ -7,7 +7,7 @@ const record = (): Recorded => new Recorded("mysql", "locked-secondaries");
 const unlock = (recorded: Recorded, node: string): Recorded => recorded.edit(node, "sql", '"locks":5', '"locks":0');
 
 test("the primary may not stop while every secondary is locked", () => {
-  const refused = [expect.stringContaining("successor-applies: my-2 may be followed by my-1 or my-3,")];
+  const refused = [expect.stringContaining("successor-applies: my-2 may hand over to my-1 or my-3,")];
   expect([record().listRefusals("roll"), record().listStopRefusals("drain", "my-2")]).toEqual([refused, refused]);
 });
 
@@ -15,7 +15,7 @@ test("a hand-over passes over the locked secondary in spite of its weight, which
   const recorded = unlock(record(), "my-3");
   expect(recorded.listRefusals("roll")).toEqual([]);
   expect(recorded.readGiven("hand-over", "successor")).toBe(THIRD);
-  expect(recorded.listStopRefusals("ok-to-stop", "my-2")).toEqual([expect.stringContaining("followed by my-1,")]);
+  expect(recorded.listStopRefusals("ok-to-stop", "my-2")).toEqual([expect.stringContaining("hand over to my-1,")]);
 });
 
 test("a long queue is a problem, except under a lock and below the threshold of flow control", () => {

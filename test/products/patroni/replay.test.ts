@@ -5,7 +5,7 @@ import { Recorded } from "../recorded.ts";
 const record = (): Recorded => new Recorded("patroni", "replay-held");
 const LATE = /"replaysLate" : true/g;
 const formatRefusal = (replicas: string): string =>
-  `successor-replays: pg-1 may be followed by ${replicas}, whose replay of the WAL is held up: nothing would be written until it has caught up`;
+  `successor-replays: pg-1 may hand over to ${replicas}, whose WAL replay is blocked: no writes would be accepted until it has caught up`;
 
 /** Only this replica is held up, and the leader has not noticed it yet. */
 function holdOnly(replica: string): Recorded {
@@ -44,7 +44,7 @@ test("a replica that is late without saying why gets no hand-over, unless it is 
 
 test("a replay that is held up is a problem, unless PostgreSQL ends the query soon or the replica may never lead", () => {
   expect(holdOnly("pg-2").listProblems()).toEqual([
-    "no-replay: pg-2 cannot replay the WAL that it receives: a query there is in the way",
+    "no-replay: pg-2 cannot replay the WAL that it receives: a query there blocks the replay",
   ]);
   expect(holdOnly("pg-2").edit("pg-2", "postgres", ": -1", ": 30000").listProblems()).toEqual([]);
   const tagged = holdOnly("pg-2").edit("pg-2", "cluster", '"name":"pg-2",', '$&"tags":{"nofailover":true},');

@@ -34,6 +34,6 @@ test("a list from before another node's start is no broken link, and a queue wit
 test("a replica that does not run on a node that is up is a problem", () => {
   const queues = QUEUES.replace('"online":["r1@mq-1","r2@mq-2",', '"online":["r1@mq-1",');
   expect(listProblems(showNodes(["123", "123", "123"], queues))).toEqual([
-    "mq-2 runs, but its replicas of some queues do not, such as that of all in /",
+    "mq-2 is up, but its replicas of some queues are not running, such as that of all in /",
   ]);
 });

@@ -38,7 +38,7 @@ test("a Khepri node that is cut off is not up, and goes first in a roll", () => 
     "db-3": showRunning(readFixture("4.2.5-cut-off.out")),
   });
   expect(listStates(plan)).toEqual(["up", "up", "partial"]);
-  expect(plan.nodes[2]?.evidence).toContain("only 1 of 3 nodes, no majority");
+  expect(plan.nodes[2]?.evidence).toContain("only 1 of 3 nodes, which is not a majority");
   expect(listPlannedTurns(plan)[0]).toBe("db-3");
 });
 

@@ -88,7 +88,7 @@ test("the configuration is read as the server reads it: includes, quotes, any ca
     path: expect.stringContaining("my data/a.rdb"),
     empty: false,
     offset: null,
-    damage: expect.stringContaining("lacks the end of a snapshot"),
+    damage: expect.stringContaining("is an incomplete snapshot"),
   });
   write("redis.conf", `include ${folder}/redis.conf\n`);
   await expect(probe("disk")).rejects.toThrow("redis.conf cannot be read");

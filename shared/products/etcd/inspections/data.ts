@@ -23,9 +23,9 @@ export const inspect: Inspection<Results["etcd/data"]> = async (host, { pids = "
 async function findLogFault(host: InspectedHost, folder: string, pids: string): Promise<string | null> {
   const newest = (await listLogFiles(host, folder)).at(-1);
   // The rules data-missing and own-cluster judge a stopped member.
-  if (newest === undefined && pids === "") throw new Error(`it is stopped, and has no log in ${folder}`);
+  if (newest === undefined && pids === "") throw new Error(`it is stopped, and has no write-ahead log in ${folder}`);
   if (newest === undefined)
-    return `its configuration leads to ${folder}, which contains no log, so it would begin as a new member`;
+    return `its configuration points to ${folder}, which has no write-ahead log, so it would start as a new member`;
   if (pids !== "" && !(await isOpenIn(host, pids, newest)))
     return `the log in ${folder} is not the one that the running server writes`;
   const head = await host.readBytes(newest, 0, LOG_HEAD_BYTES);

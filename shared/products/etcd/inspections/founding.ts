@@ -10,7 +10,7 @@ export const inspect: Inspection<Results["etcd/founding"]> = async (host) => {
   const isForced = isOn(configuration.get("force-new-cluster"));
   if (isForced && configuration.file === "" && configuration.command.origin === "process")
     throw new Error(
-      "it was started with force-new-cluster, and its start script does not show whether that is repeated",
+      "it was started with force-new-cluster, and its start script does not show whether the next start would use it too",
     );
   const { wal } = locateData(configuration);
   const newest = (await listLogFiles(host, wal)).at(-1);

@@ -23,7 +23,7 @@ export const inspect: Inspection<Results["etcd/peer-address"]> = async (host, { 
     const isHidden = !addresses.includes(name) && addresses.every((address) => /^(127\.|::1$|fe80:)/.test(address));
     if (isHidden && name !== "localhost" && onPort.length > 0) {
       if (onPort.some(({ address }) => address === "::")) return toOutcome([]);
-      throw new Error(`its own host does not tell which address the other members have for ${name}`);
+      throw new Error(`Muster cannot tell from this host how the other members resolve ${name}`);
     }
     if (addresses.length > 0 && (await isReachedAt(onPort, addresses, port))) return toOutcome([]);
   }

@@ -65,7 +65,7 @@ function findConflict({ flags, variables, file, get }: Configuration): string | 
   const twice = [...flags.keys()].find((name) => variables.has(name));
   if (twice) return `${twice} is set both as a flag and as a variable, which etcd refuses`;
   if (/\d\.\d/.test(variables.get("version") ?? ""))
-    return "etcd takes ETCD_VERSION for its flag --version, and refuses the value";
+    return "etcd reads the variable ETCD_VERSION as its flag --version, and rejects the value";
   return get("listen-client-urls") !== "" && get("advertise-client-urls") === ""
     ? "listen-client-urls is set, and advertise-client-urls is missing"
     : null;

@@ -15,9 +15,9 @@ const POSITION = /^([0-9a-f-]{36}):(-1|\d{1,15})(,\d+-\d+-\d+)?$/;
 const ERROR = "[ERROR]";
 const REMEDIES: readonly (readonly [cause: RegExp, remedy: string])[] = [
   [/Unable to lock|Can't lock/, "another MariaDB process has the data open: end it"],
-  [/No space left|disk is full/i, "free space on the data volume"],
+  [/No space left|disk is full/i, "free up space on the data volume"],
   [/Permission denied|must be writable/, "the data must be writable by MariaDB's user"],
-  [/Cannot allocate memory/, "free memory, or lower innodb_buffer_pool_size"],
+  [/Cannot allocate memory/, "free up memory, or lower innodb_buffer_pool_size"],
   [/Upgrade after a crash/, "recover it with the MariaDB version that crashed"],
 ];
 

@@ -9,7 +9,7 @@ const FIELDS: Readonly<Record<string, RegExp>> = {
   // The last line: without it the seqno may be cut off.
   safe_to_bootstrap: /^[01]$/,
 };
-const MISSING = "grastate.dat is missing (is the data volume mounted, and is the option state its path?)";
+const MISSING = "grastate.dat is missing (is the data volume mounted, and does the option state name this file?)";
 
 /** The file's fields as texts, if it is complete. */
 export function readSavedState(raw: RawOutput): ParseResult<Readonly<Record<string, string>>> {

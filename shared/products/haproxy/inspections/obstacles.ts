@@ -31,7 +31,9 @@ async function findPersistence(host: InspectedHost, pid: number, names: readonly
     return names.flatMap((backend): ProxyObstacle[] => {
       const rule = backends.find(({ name }) => name === backend)?.persistence;
       if (rule === undefined)
-        return [{ backend, step: "drain", kind: "unchecked", why: "HAProxy's files do not have this backend" }];
+        return [
+          { backend, step: "drain", kind: "unchecked", why: "HAProxy's configuration files do not have this backend" },
+        ];
       const why = `${rule} sends clients even to a drained server`;
       return rule === "" ? [] : [{ backend, step: "drain", kind: "impossible", why }];
     });

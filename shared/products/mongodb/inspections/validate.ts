@@ -52,6 +52,6 @@ async function findChangedLayout(host: InspectedHost, { get, dbPath }: Configura
 
 async function findForeignAddress(host: InspectedHost, configuration: Configuration): Promise<string | null> {
   for (const { address } of await listListeners(host, configuration))
-    if (!(await canBind(address))) return `net.bindIp leads to ${address}, which this host does not have`;
+    if (!(await canBind(address))) return `net.bindIp resolves to ${address}, which this host does not have`;
   return null;
 }

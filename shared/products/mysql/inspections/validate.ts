@@ -36,7 +36,7 @@ async function listFaults(host: InspectedHost, command: ServerCommand, installed
   };
   const faults = await validate(command);
   if (installed === "?" && findUnknownOption(faults.slice(0, 1)) !== "")
-    throw new Error(`${faults[0]} Only a running server tells whether a plugin has it`);
+    throw new Error(`${faults[0]} Only a running server can show whether that setting belongs to a plugin`);
   if (!names.includes(findUnknownOption(faults))) return faults;
   // The validator stops at the first unknown option, so it gets the options again without those of components.
   const options = (await listOptions(host, command)).filter((word) => !NOT_REPEATED.test(word));

@@ -47,7 +47,8 @@ function explainRejection(program: string, printed: string, { file, directives }
   const [, number, text = ""] = /at line (\d+)\n>>> '(.*)'$/m.exec(printed) ?? [];
   if (text.includes(LAST_LINE)) return [];
   const reason = (printed.trim().split("\n").at(-1) ?? "").replace(/(user declaration) '.*'/, "$1");
-  if (/Read-only file system|No such device/.test(reason)) throw new Error("it names a log that probes cannot open");
+  if (/Read-only file system|No such device/.test(reason))
+    throw new Error("its configuration names a log file that Muster's check cannot open");
   const alike = directives.filter((one) => one.text === text.trim());
   const rejected = alike.find(({ line }) => line === Number(number)) ?? alike.at(-1);
   if (!rejected) return [reason];

@@ -225,8 +225,8 @@ describe("up", () => {
     [{ ...REPLICA, ...archive }, "no", "8.6 MB behind"],
     [{ ...tag({ nostream: true }), ...archive }, "yes", "replays the WAL archive"],
     [{ ...tag({ nostream: true }), state: "running" }, "no", "restore_command"],
-    [{ ...tag({ replicatefrom: "pg-3" }), state: "running" }, "yes", "receives nothing"],
-    [{ ...tag({ replicatefrom: "pg-1" }), state: "running" }, "no", "receives nothing"],
+    [{ ...tag({ replicatefrom: "pg-3" }), state: "running" }, "yes", "receives no WAL"],
+    [{ ...tag({ replicatefrom: "pg-1" }), state: "running" }, "no", "receives no WAL"],
   ])("of %j is %s", (row, holds, evidence) => {
     const verdict = observe([LEADER, row, { ...REPLICA, state: "stopped" }]).judge("up")[1];
     expect([verdict?.holds, verdict?.evidence.join()]).toEqual([holds, expect.stringContaining(evidence)]);

@@ -81,7 +81,7 @@ describe("a member under another name", () => {
 
 test.each(["", "retired: [10.0.0.9]"])("a Sentinel that is gone is answered with SENTINEL RESET (%s)", (more) => {
   expect(listDifferences({ ...listSentinels("10.0.0.2", "10.0.0.3", "10.0.0.9"), more })).toEqual([
-    expect.stringMatching(/10\.0\.0\.9.*each Sentinel got SENTINEL RESET mymaster/),
+    expect.stringMatching(/10\.0\.0\.9.*SENTINEL RESET mymaster was run on each Sentinel/),
   ]);
 });
 
@@ -89,7 +89,9 @@ test("a Sentinel that is gone from a host whose server stays is answered with SE
   const site = listSentinels("10.0.0.2", "10.0.0.3");
   const nodes = { ...site.nodes, c: { roles: ["server"], member: "10.0.0.3" } };
   expect(listDifferences({ ...site, nodes })).toEqual([
-    expect.stringMatching(/roles: \[server, sentinel\].*gone for good, each Sentinel got SENTINEL RESET mymaster/),
+    expect.stringMatching(
+      /roles: \[server, sentinel\].*gone for good, SENTINEL RESET mymaster was run on each Sentinel/,
+    ),
   ]);
 });
 
