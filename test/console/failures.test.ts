@@ -1,118 +1,203 @@
-/** Each kind of request hangs, fails, or loses its answer, in Chromium. The page must say what is true of what the controller was asked. */
+/**
+ * Logins, reads, streams, plans and starts hang, fail, or lose their answers, in Chromium. The page must say what is true of what the
+ * controller was asked. test/console/failed-changes.test.ts has the other buttons.
+ */
+import { globSync, readFileSync } from "node:fs";
 import type { Browser, Page, Route } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { StartJobRequest } from "../../controller/runtime/run-requests.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { openBrowser, whySkipped } from "./support/browser.ts";
-import { operateConsole, WITHIN_MS } from "./support/operate.ts";
-import { serveConsole } from "./support/serve-console.ts";
+import { EACH_FAULT, FAULTS, openDisturbed, SOON } from "./support/disturb.ts";
+import { WITHIN_MS } from "./support/operate.ts";
+import { PatchSite } from "./support/patch-site.ts";
+import { APPROVAL, recordRequests } from "./support/steered-site.ts";
 import { RUN, StopSite } from "./support/stop-site.ts";
 
 const PLAN = "/clusters/bi-prod/plan/stop";
-const FAULTS = {
-  hangs: { play: () => {}, says: "did not answer within 90 s", arrives: false },
-  fails: { play: (route: Route) => route.abort(), says: "connection to the controller failed", arrives: false },
-  "meets a proxy": {
-    play: (route: Route) => route.fulfill({ status: 502, json: { message: "Bad Gateway" } }),
-    says: "answered with HTTP 502",
-    arrives: false,
-  },
-  "loses its answer": {
-    play: async (route: Route) => {
-      const response = await route.fetch({ headers: await route.request().allHeaders() });
-      await route.fulfill({ response, body: (await response.text()).slice(0, 9) });
-    },
-    says: "The answer was cut off",
-    arrives: true,
-  },
-};
-type Fault = (typeof FAULTS)[keyof typeof FAULTS];
-const EACH = Object.entries(FAULTS);
+const SUBMIT = "form.start [type=submit]";
+
+test("only one file of the console calls the network", () => {
+  const callers = globSync("controller/console/**/*.{ts,tsx}").filter((file) =>
+    /\b(fetch|EventSource|XMLHttpRequest|WebSocket|sendBeacon)\(/.test(readFileSync(file, "utf8")),
+  );
+  expect(callers).toEqual(["controller/console/live/api.ts"]);
+});
+
+/** Gives every plan these fields. */
+async function amendPlans(page: Page, fields: object): Promise<void> {
+  await page.context().route(/\/plans$/, async (route) => {
+    const response = await route.fetch({ headers: await route.request().allHeaders() });
+    await route.fulfill({ json: { ...(await response.json()), ...fields } });
+  });
+}
 
 describe.skipIf(whySkipped !== "")(`the console without answers${whySkipped}`, { timeout: WITHIN_MS }, () => {
   let browser: Browser;
-  let page: Page;
-  const { press, see, start, visit } = operateConsole(() => page, []);
   beforeAll(async () => {
     browser = await openBrowser();
   }, WITHIN_MS);
   afterAll(() => browser?.close());
 
-  async function serve(site = new StopSite()) {
-    const served = await serveConsole(site);
-    const context = await browser.newContext();
-    page = await context.newPage();
-    page.setDefaultTimeout(WITHIN_MS / 8);
-    await page.clock.install();
-    const errors: string[] = [];
-    page.on("pageerror", (error) => errors.push(error.message));
-    onTestFinished(async () => {
-      await context.close();
-      await served[Symbol.asyncDispose]();
-      expect(errors).toEqual([]);
-    });
-    return { site, link: served.link };
-  }
-
-  /** Disturbs the requests to this path during `act`, until the page shows the fault's message. */
-  async function disturb(path: RegExp, fault: Fault, act: () => Promise<unknown>, times = 1): Promise<void> {
-    let count = 0;
-    await page.route(
-      ({ pathname }) => path.test(pathname),
-      (route) => {
-        count += 1;
-        return fault.play(route);
-      },
-    );
-    await act();
-    for (let round = 1; fault === FAULTS.hangs && round <= times; round += 1) {
-      await expect.poll(() => count, { timeout: WITHIN_MS / 8 }).toBeGreaterThanOrEqual(round);
-      await page.clock.fastForward(6_000);
-      await see("Still waiting for the controller's answer");
-      await page.clock.fastForward(90_000);
-    }
-    await see(fault.says);
-    await page.unrouteAll({ behavior: "ignoreErrors" });
-  }
-
-  test.for(EACH)("a login that %s is repeated, and leaves no secret in the address", async ([, fault]) => {
-    const { link } = await serve();
-    await disturb(/^\/v1\/session$/, fault, () => page.goto(link("/")), 2);
+  test.for(EACH_FAULT)("a login that %s is repeated, and leaves no secret in the address", async ([, fault]) => {
+    const { page, link, disturb } = await openDisturbed(browser, new StopSite());
+    await disturb({ request: /\/session$/, fault, times: 2 }, () => page.goto(link("/")));
     expect(page.url()).not.toContain("link=");
     await page.clock.fastForward(100_000);
     await page.locator(".page-foot").waitFor();
   });
 
-  test.for(EACH)("a read that %s is named, and repeated", async ([, fault]) => {
-    const { link } = await serve();
-    await disturb(/^\/v1\/products$/, fault, () => page.goto(link("/clusters/bi-prod")));
+  test.for(EACH_FAULT)("a single sign-on that %s can be tried again", async ([, fault]) => {
+    const { page, link, press, visit, disturb } = await openDisturbed(browser, new StopSite());
+    await page.context().route("**/v1/sign-on", (route) => route.fulfill({ json: { provider: "sso" } }));
+    await page.goto(new URL("/", link("/")).href);
+    const within = page.getByRole("alert").filter({ hasText: "Try again" });
+    await disturb({ request: /^POST .*sign-on$/, fault, within }, () => press("Log in at sso"));
+    await disturb({ request: /\/finish$/, fault, within }, () => visit("/login?code=secret"));
+    expect(page.url()).not.toContain("secret");
+    expect(await page.getByRole("button", { name: "Log in at sso" }).isEnabled()).toBe(true);
+  });
+
+  test("a logout that does not arrive says so, and one that loses its answer shows the login page", async () => {
+    const { page, link, press, see, disturb } = await openDisturbed(browser, new StopSite());
+    await page.goto(link("/"));
+    const within = page.getByRole("alert").filter({ hasText: "You may still be logged in" });
+    for (const [, fault] of EACH_FAULT.filter(([, { arrives }]) => !arrives))
+      await disturb({ request: /^DELETE /, fault, within }, () => press("Log out"));
+    const fault = { ...FAULTS["loses its answer"], says: "Log in from your terminal" };
+    await disturb({ request: /^DELETE /, fault }, () => press("Log out"));
+    await page.reload();
+    await see(fault.says);
+    expect(await page.getByRole("alert").count()).toBe(0);
+  });
+
+  test.for(EACH_FAULT)("a read that %s is named, and repeated", async ([, fault]) => {
+    const { page, link, see, disturb } = await openDisturbed(browser, new StopSite());
+    await disturb({ request: /\/products$/, fault }, () => page.goto(link("/clusters/bi-prod")));
+    await see("This page could not read");
     await page.clock.fastForward(100_000);
     await page.getByRole("link", { name: /muster stop bi-prod/ }).waitFor();
-    expect(await page.getByText("Missing or out of date").count()).toBe(0);
+    await expect.poll(() => page.getByText("This page could not read").count(), SOON).toBe(0);
   });
 
-  test.for(EACH)("a plan that %s says that nothing was changed", async ([, fault]) => {
-    const { site, link } = await serve();
-    await disturb(/\/plans$/, fault, () => page.goto(link(PLAN)));
-    await see("Nothing was changed");
-    await press("Plan again");
-    await page.locator("form.start").waitFor();
-    expect(site.started).toEqual([]);
+  test.for([
+    [`/runs/${RUN}`, /\/runs\/[^/]+$/],
+    [`/runs/${RUN}/1/bi-04`, /\/nodes\/bi-04$/],
+    ["/history", /\/history$/],
+    ["/approvals", /\/approvals$/],
+    ["/clusters/bi-prod/file", /\/file$/],
+  ] as const)("the page %s says why it is empty, and fills by itself", async ([path, request]) => {
+    const site = new StopSite();
+    site.beginStop("bi-04");
+    const { page, link, visit, disturb } = await openDisturbed(browser, site);
+    await page.goto(link("/"));
+    await page.locator(".page-foot").waitFor();
+    for (const [name, fault] of EACH_FAULT) {
+      const within = page.getByRole("alert").filter({ hasText: "This page keeps trying" });
+      await disturb({ request, fault, within }, () => visit(path));
+      await page.clock.fastForward(4_000);
+      await expect.poll(() => page.getByText(fault.says).count(), { ...SOON, message: name }).toBe(0);
+    }
   });
 
-  test.for(EACH)("a start that %s keeps its form, and is only ever sent with one key", async ([, fault]) => {
-    const { site, link } = await serve();
+  const STREAM_FAULTS: [string, (route: Route) => unknown, string][] = [
+    ["hangs", FAULTS.hangs.play, "The controller has sent nothing for 10 s"],
+    ["fails", FAULTS.fails.play, FAULTS.fails.says],
+    ["meets a proxy", FAULTS["meets a proxy"].play, FAULTS["meets a proxy"].says],
+    ["is cut off", (route) => route.fulfill({ body: "event: run\ndata: {" }), "connection to the controller was lost"],
+  ];
+
+  test.for(STREAM_FAULTS)("a stream that %s is named once, and comes back", async ([name, play, says]) => {
+    const site = new StopSite();
+    site.beginStop("bi-04");
+    const { page, link, see } = await openDisturbed(browser, site);
+    for (const path of ["/", `/runs/${RUN}`]) {
+      await page.route(/\/events\?/, play);
+      await Promise.all([page.waitForRequest(/\/events\?/), page.goto(link(path))]);
+      if (name === "hangs") await page.clock.fastForward(12_000);
+      await see(says);
+      expect(await page.getByRole("alert").allTextContents()).toEqual([expect.stringContaining("not being updated")]);
+      await page.unrouteAll({ behavior: "ignoreErrors" });
+      await page.clock.fastForward(12_000);
+      await page.getByRole("alert").waitFor({ state: "hidden" });
+      await page.locator(".page-foot").waitFor();
+    }
+  });
+
+  test.for(EACH_FAULT)("a plan that %s says that nothing was changed, to an approver too", async ([, fault]) => {
+    const site = new PatchSite(3);
+    const asked = recordRequests(site);
+    const { page, link, press, see, disturb } = await openDisturbed(browser, site);
+    for (const path of ["/clusters/bi-1/plan/stop", `/approvals/${APPROVAL}`]) {
+      await disturb({ request: /\/plans$/, fault }, () => page.goto(link(path)));
+      await see("Nothing was changed. Press “Plan again”");
+      await press("Plan again");
+      await page.locator("form.start, .answer .main").first().waitFor();
+    }
+    expect([...site.started, ...asked]).toEqual([]);
+  });
+
+  test.for(EACH_FAULT)("a start that %s keeps its form, and is only ever sent with one key", async ([, fault]) => {
+    const site = new StopSite();
+    const { page, link, see, start, disturb } = await openDisturbed(browser, site);
     await page.goto(link(PLAN));
-    await disturb(/^\/v1\/clusters\/bi-prod\/runs$/, fault, () => start("bi-prod", "Stop"), 2);
-    await see("It is not known whether it has begun");
+    await disturb({ request: /^POST .*\/runs$/, fault, times: 2 }, () => start("bi-prod", "Stop"));
+    await see("It is not known whether the job has begun");
     expect(site.started.length > 0).toBe(fault.arrives);
-    await page.locator("form.start [type=submit]").click();
+    await page.locator(SUBMIT).click();
     await page.waitForURL(`**/runs/${RUN}`);
     expect(site.started.at(-1)?.reason).toBe("kernel update");
     expect([...new Set(site.started.map(({ key }) => key))]).toEqual([expect.stringMatching(/^\w{32}-/)]);
   });
 
+  test.for(EACH_FAULT)("the start of a job on hosts that %s is only ever sent with one key", async ([, fault]) => {
+    const site = new PatchSite(3);
+    const started: StartJobRequest[] = [];
+    const { plan, read } = site.jobs;
+    site.jobs.start = async (request) => {
+      if (started.push(request) === 1) site.beginPatch();
+      return { job: await read("order.1"), plan: await plan(request.clusters, request.verb, request.options) };
+    };
+    const { page, link, see, start, disturb } = await openDisturbed(browser, site);
+    await page.goto(link("/clusters/bi-1/plan/patch"));
+    await disturb({ request: /^POST \/v1\/orders$/, fault, times: 2 }, () => start("bi-1", "Patch"));
+    await see("It is not known whether the job has begun");
+    expect(started.length > 0).toBe(fault.arrives);
+    await page.locator(SUBMIT).click();
+    await page.waitForURL("**/runs/order.1");
+    expect([...new Set(started.map(({ key }) => key))]).toEqual([expect.stringMatching(/^\w{32}-/)]);
+  });
+
+  test.for(EACH_FAULT)("a request for approval that %s does not speak of a start", async ([, fault]) => {
+    const site = new PatchSite(3);
+    const asked = recordRequests(site);
+    const { page, link, see, start, disturb } = await openDisturbed(browser, site);
+    await amendPlans(page, { needsApproval: true });
+    await page.goto(link("/clusters/bi-1/plan/stop"));
+    await disturb({ request: /^POST \/v1\/approvals$/, fault, times: 2 }, () => start("bi-1", "Ask for approval"));
+    await see("It is not known whether your request for approval has arrived");
+    expect(asked.length > 0).toBe(fault.arrives);
+    await page.locator(SUBMIT).click();
+    await page.waitForURL(`**/approvals/${APPROVAL}`);
+  });
+
+  test.for(EACH_FAULT)("an undo whose abort %s says that the undo has not begun", async ([, fault]) => {
+    const site = new PatchSite(3).beginPatch();
+    const asked = recordRequests(site);
+    const { page, link, see, start, disturb } = await openDisturbed(browser, site);
+    await page.context().route(/\/undo$/, (route) => route.fulfill({ json: { open: ["order.1"] } }));
+    // The site has no task to undo, so the plan is that of a plain patch.
+    const postData = JSON.stringify({ verb: "patch", clusters: ["bi-1"] });
+    await page.context().route(/\/plans$/, (route) => route.fallback({ postData }));
+    await page.goto(link("/clusters/bi-1/plan/patch?undo=order.1"));
+    await disturb({ request: /\/abort$/, fault }, () => start("bi-1", "Patch"));
+    await see("The undo has not begun, but order.1 may have been aborted");
+    expect([...asked, ...site.started]).toEqual(fault.arrives ? ["abort"] : []);
+  });
+
   test("a start whose answer is lost once opens its run", async () => {
-    const { site, link } = await serve();
+    const site = new StopSite();
+    const { page, link, start } = await openDisturbed(browser, site);
     await page.goto(link(PLAN));
     await page.route("**/bi-prod/runs", FAULTS["loses its answer"].play, { times: 1 });
     await start("bi-prod", "Stop");
@@ -120,43 +205,21 @@ describe.skipIf(whySkipped !== "")(`the console without answers${whySkipped}`, {
     expect(site.started.map(({ key }) => key)).toEqual([site.started[0]?.key, site.started[0]?.key]);
   });
 
-  test.for(EACH.filter(([, { arrives }]) => !arrives))(
-    "a pause that %s is not sent again by a second click",
-    async ([, fault]) => {
-      const { site, link } = await serve();
-      site.beginStop("bi-04");
-      await page.goto(link(`/runs/${RUN}`));
-      await press("Pause");
-      const submit = page.getByRole("dialog").locator("[type=submit]");
-      await disturb(/\/pause$/, fault, () => submit.click());
-      await see("It is not known whether the controller carried out the request");
-      expect(await submit.isDisabled()).toBe(true);
-    },
-  );
-
-  test("a pause that loses its answer shows on the page", async () => {
-    const { site, link } = await serve();
-    site.beginStop("bi-04");
-    await page.goto(link(`/runs/${RUN}`));
-    await press("Pause");
-    const fault = { ...FAULTS["loses its answer"], says: "Paused for" };
-    await disturb(/\/pause$/, fault, () => page.getByRole("dialog").locator("[type=submit]").click());
-    expect(site.records[0]?.run.status.is).toBe("paused");
-  });
-
-  test("a stream that hangs or fails is named, and comes back", async () => {
-    const { link } = await serve();
-    await disturb(/^\/v1\/events$/, FAULTS.fails, () => page.goto(link("/")));
-    await page.locator(".page-foot").waitFor();
-    await page.route("**/v1/events*", () => {});
-    await visit("/");
-    await see("connecting");
-    await page.clock.fastForward(12_000);
-    await see("The controller has sent nothing for 10 s");
+  test("a start that fails after the person has left its page is reported", async () => {
+    const { page, link, follow, start } = await openDisturbed(browser, new StopSite());
+    await page.goto(link(PLAN));
+    const left = Promise.withResolvers<void>();
+    await page.route("**/bi-prod/runs", (route) => left.promise.then(() => route.abort()));
+    await start("bi-prod", "Stop");
+    await follow("Hosts");
+    await page.locator("form.start").waitFor({ state: "detached" });
+    left.resolve();
+    expect(await page.getByRole("alert").textContent()).toMatch(/^Stop bi-prod: .* It is not known whether/);
   });
 
   test("a changed plan says so, keeps the reason, and must be confirmed again", async () => {
-    const { site, link } = await serve();
+    const site = new StopSite();
+    const { page, link, see, start } = await openDisturbed(browser, site);
     await page.goto(link(PLAN));
     site.start = () => Promise.reject(new MusterError("plan-changed", "the plan is 2b now, not 1a"));
     await start("bi-prod", "Stop");
@@ -166,7 +229,8 @@ describe.skipIf(whySkipped !== "")(`the console without answers${whySkipped}`, {
   });
 
   test("after its session has ended, a page takes a new link and keeps what was typed", async () => {
-    const { site, link } = await serve();
+    const site = new StopSite();
+    const { page, link, see, start } = await openDisturbed(browser, site);
     await page.goto(link(PLAN));
     await page.locator("form.start").waitFor();
     await page.context().clearCookies();
@@ -176,13 +240,13 @@ describe.skipIf(whySkipped !== "")(`the console without answers${whySkipped}`, {
     await page.goto(link(PLAN));
     await page.getByText("Your session has ended").waitFor({ state: "hidden" });
     expect(page.url()).not.toContain("link=");
-    await page.locator("form.start [type=submit]").click();
+    await page.locator(SUBMIT).click();
     await page.waitForURL(`**/runs/${RUN}`);
     expect(site.started.map(({ reason }) => reason)).toEqual(["kernel update"]);
   });
 
   test("a filter keeps the focus, AtScale is offered no drain, and a broken address has a page", async () => {
-    const { link } = await serve();
+    const { page, link, visit } = await openDisturbed(browser, new StopSite());
     await page.goto(link("/hosts"));
     await page.getByRole("link", { name: "Patch bi-01" }).waitFor();
     await expect.poll(() => page.getByRole("link", { name: /^Drain/ }).count()).toBe(0);

@@ -3,8 +3,10 @@
 import { useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { age } from "../../../shared/duration-text.ts";
+import { problemOf } from "../live/api.ts";
 import { access, logOut, session } from "../live/session.ts";
 import { isStale, silenceMs, streamProblem } from "../live/tab-stream.ts";
+import { reportFailure } from "../live/use-change.ts";
 import type { Session } from "../messages.ts";
 import { ApprovalPage } from "../pages/approval.tsx";
 import { ApprovalsPage } from "../pages/approvals.tsx";
@@ -107,14 +109,15 @@ function User({ session: { name, role, clusters } }: { readonly session: Session
 }
 
 function LogOut() {
-  const hasFailed = useSignal(false);
-  const leave = (): Promise<void> =>
-    logOut().catch(() => {
-      hasFailed.value = true;
-    });
+  const isBusy = useSignal(false);
+  const leave = async (): Promise<void> => {
+    isBusy.value = true;
+    await logOut().catch((error: unknown) => reportFailure("Log out", problemOf(error)));
+    isBusy.value = false;
+  };
   return (
-    <button type="button" class="button small log-out" aria-live="polite" onClick={leave}>
-      {hasFailed.value ? "Logout failed. Try again" : "Log out"}
+    <button type="button" class="button small log-out" disabled={isBusy.value} onClick={leave}>
+      Log out
     </button>
   );
 }
@@ -134,7 +137,6 @@ function Freshness() {
   const silent = silenceMs.value;
   const stale = isStale.value;
   useEffect(() => {
-    if (stale) announce("The connection to the controller is lost. This page is out of date.");
     return () => {
       if (stale) announce("Reconnected to the controller.");
     };

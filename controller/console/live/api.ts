@@ -15,6 +15,8 @@ export interface Problem {
   readonly leader?: string;
   /** The request got no answer, and may have changed something. */
   readonly mayHaveActed?: boolean;
+  /** The request was a read that the page repeats by itself. */
+  readonly isRetried?: boolean;
 }
 
 export class ApiError extends Error {
@@ -30,15 +32,21 @@ const ANSWER_WITHIN_S = 90;
 const SLOW_MS = 5_000;
 const NO_ANSWER = "no-answer";
 
+export const UNKNOWN_OUTCOME =
+  "It is not known whether the controller carried out the request. Check the current state before you repeat it.";
+
 /** What a person can do if a request of each kind gets no answer. */
 const WITHOUT_ANSWER = {
-  read: "Runs continue without this page, which keeps trying. In a terminal: muster status",
+  read: "This page keeps trying, and runs do not depend on it. To check from a terminal, run muster status.",
+  lookup: "Nothing was changed. Try again.",
   plan: "Nothing was changed. Press “Plan again”.",
   login: "Try again.",
-  change:
-    "It is not known whether the controller carried out the request. Close this dialog, and check the page and its log before you repeat it.",
+  logout: "You may still be logged in. Press “Log out” again.",
+  change: UNKNOWN_OUTCOME,
   start:
-    "It is not known whether it has begun. Press the button again: that opens it if it has begun, and never starts it twice. In a terminal: muster status",
+    "It is not known whether the job has begun. Press the button again: if it has begun, the page opens it and does not start it twice.",
+  approval:
+    "It is not known whether your request for approval has arrived. Press the button again: if it is already waiting, the page opens it.",
 } as const;
 type RequestKind = keyof typeof WITHOUT_ANSWER;
 
@@ -49,6 +57,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
   "approval-needed": "Nothing was started. Ask for an approval instead.",
   "not-found": "Check the name in the address.",
 };
+const AFTER_SESSION = "Log in again in a new tab, then repeat the request here.";
 
 /** How many requests have been waiting for some seconds. */
 export const slowRequests = signal(0);
@@ -58,21 +67,25 @@ export const isSessionRefused = signal(false);
 export const read = <T>(path: string, signal?: AbortSignal): Promise<T> =>
   call<T>("read", path, { method: "GET", signal: signal ?? null });
 
+/** Reads once, for a button. Unlike after `read`, the page does not promise to try again. */
+export const lookUp = <T>(path: string): Promise<T> => call<T>("lookup", path, { method: "GET" });
+
 export const send = <T>(kind: "plan" | "login" | "change", path: string, body: object): Promise<T> =>
   call<T>(kind, path, encodePost(body));
 
-export const remove = (path: string): Promise<unknown> => call("login", path, { method: "DELETE" });
+export const endSession = (): Promise<unknown> => call("logout", "/v1/session", { method: "DELETE" });
 
 /** Starts a run or job, or asks for its approval. If the answer is lost, the same request is sent again, which finds what the first began. */
-export async function start<T>(path: string, body: object, key: string): Promise<T> {
+export async function start<T>(kind: "start" | "approval", path: string, body: object, key: string): Promise<T> {
   const init = encodePost(body, { "idempotency-key": key });
   try {
-    return await call<T>("start", path, init);
+    return await call<T>(kind, path, init);
   } catch (error) {
     if (!isUnanswered(problemOf(error))) throw error;
     // A standby or an ended session refuses the second request without knowing about the first.
-    return await call<T>("start", path, init).catch((second: unknown) => {
-      throw [401, 421, 503].includes(problemOf(second).status) ? error : second;
+    return await call<T>(kind, path, init).catch((second: unknown) => {
+      const refusal = problemOf(second);
+      throw isTemporary(refusal) && !isUnanswered(refusal) ? error : second;
     });
   }
 }
@@ -118,8 +131,13 @@ export async function request(kind: RequestKind, path: string, init: RequestInit
   if (!response.headers.get("content-type")?.includes("problem+json"))
     throw unanswered(kind, `Something other than Muster, such as a proxy, answered with HTTP ${response.status}.`);
   const problem = await readJson<Problem>(kind, response);
-  if (problem.status === 401 && kind !== "login") isSessionRefused.value = true;
-  throw new ApiError({ ...problem, remedy: REMEDIES[problem.code] ?? problem.remedy });
+  const hasSessionEnded = problem.status === 401 && kind !== "login";
+  if (hasSessionEnded) isSessionRefused.value = true;
+  throw new ApiError({
+    ...problem,
+    remedy: hasSessionEnded ? AFTER_SESSION : (REMEDIES[problem.code] ?? problem.remedy),
+    isRetried: kind === "read" && isTemporary(problem),
+  });
 }
 
 async function readJson<T>(kind: RequestKind, response: Response): Promise<T> {
@@ -137,10 +155,11 @@ export const unanswered = (kind: RequestKind, detail: string): ApiError =>
     detail,
     code: NO_ANSWER,
     remedy: WITHOUT_ANSWER[kind],
-    mayHaveActed: kind === "change" || kind === "start",
+    mayHaveActed: kind === "change" || kind === "start" || kind === "approval",
+    isRetried: kind === "read",
   });
 
-const isUnanswered = ({ code }: Problem): boolean => code === NO_ANSWER;
+export const isUnanswered = ({ code }: Problem): boolean => code === NO_ANSWER;
 
 /** Whether the same read may succeed later without anybody changing it. */
 export const isTemporary = (problem: Problem): boolean =>

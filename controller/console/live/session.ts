@@ -2,7 +2,7 @@
 import { computed, signal } from "@preact/signals";
 import { go } from "../app/router.ts";
 import type { Session } from "../messages.ts";
-import { isSessionRefused, type Problem, problemOf, read, remove, send } from "./api.ts";
+import { endSession, isSessionRefused, isUnanswered, type Problem, problemOf, read, send } from "./api.ts";
 
 const LINK = "#link=";
 /** Where the provider sends the browser back to. */
@@ -87,11 +87,23 @@ async function finishSignOn(query: string): Promise<void> {
   // The provider's answer must not stay in the address or its history.
   go(/^\/(?![/\\])/.test(wanted) ? wanted : "/", "replace");
   try {
-    enter(await send<Session>("login", "/v1/sign-on/finish", { query }));
+    enter(await send<Session>("login", "/v1/sign-on/finish", { query }).catch(findSessionIfUnanswered));
   } catch (error) {
     showLoggedOut(error);
   }
 }
+
+/** An answer that was cut off may have set the cookie all the same. */
+async function findSessionIfUnanswered(error: unknown): Promise<Session> {
+  if (!isUnanswered(problemOf(error))) throw error;
+  return await findSession(error);
+}
+
+/** Rejects with the login's own error if this browser has no session. */
+const findSession = (error: unknown): Promise<Session> =>
+  read<Session>("/v1/session").catch(() => {
+    throw error;
+  });
 
 function showLoggedOut(error: unknown): void {
   access.value = { is: "out", problem: problemOf(error) };
@@ -99,22 +111,17 @@ function showLoggedOut(error: unknown): void {
 
 /** Loads the page again, so that nothing of the session stays in it. Rejects if the session has not ended. */
 export async function logOut(): Promise<void> {
-  await remove("/v1/session").catch((error: unknown) => {
-    if (problemOf(error).status !== 401) throw error;
+  await endSession().catch(async (error: unknown) => {
+    // The answer may have been lost after the session had ended.
+    const check = await read("/v1/session").then(() => null, problemOf);
+    if (check?.status !== 401) throw error;
   });
   location.assign("/");
 }
 
 /** A used link is no reason to stay out where an earlier session is still valid. */
-async function begin(secret: string): Promise<Session> {
-  try {
-    return await send<Session>("login", "/v1/session", { link: secret });
-  } catch (error) {
-    return await read<Session>("/v1/session").catch(() => {
-      throw error;
-    });
-  }
-}
+const begin = (secret: string): Promise<Session> =>
+  send<Session>("login", "/v1/session", { link: secret }).catch(findSession);
 
 /** Asked again when the leader may have changed. */
 export async function renewSession(): Promise<void> {

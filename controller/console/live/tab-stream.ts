@@ -18,6 +18,7 @@ export interface Source {
 const STALE_MS = 10_000;
 const FIRST_RETRY_MS = 1_000;
 const MAX_RETRY_MS = 5_000;
+const LOST = "The connection to the controller was lost.";
 
 /** When the newest word came; null before the first. */
 const heardMs = signal<number | null>(null);
@@ -27,6 +28,12 @@ export const streamProblem = signal<Problem | null>(null);
 /** How old the newest word is; null before the first. */
 export const silenceMs = computed(() => (heardMs.value === null ? null : Math.max(0, nowMs.value - heardMs.value)));
 export const isStale = computed(() => (silenceMs.value ?? 0) > STALE_MS);
+
+/** Why the page is not being updated. A stream that comes back within seconds is not worth a note. */
+export const lostConnection = computed((): Problem | null => {
+  const problem = streamProblem.value;
+  return problem?.isRetried && (heardMs.value === null || isStale.value) ? problem : null;
+});
 
 let source: Source | null = null;
 let connection: AbortController | null = null;
@@ -65,10 +72,10 @@ async function keepOpen(path: string, signal: AbortSignal): Promise<void> {
     try {
       if (await listen(path, signal)) return;
       failures = 0;
+      streamProblem.value = unanswered("read", LOST).problem;
     } catch (error) {
       if (signal.aborted) return;
-      const failure =
-        error instanceof ApiError ? error : unanswered("read", "The connection to the controller was lost.");
+      const failure = error instanceof ApiError ? error : unanswered("read", LOST);
       streamProblem.value = failure.problem;
       if (streamProblem.value?.status === 401 || streamProblem.value?.status === 404) return;
     }

@@ -149,10 +149,18 @@ function RequestedPlan({ approval, children }: RequestedPlanProps) {
   const { id, who } = approval;
   const again = useSignal(0);
   const { value: made, problem } = usePlan<Plan | OrderPlan>(...requestFor(approval), again.value);
+  const planAgain = (
+    <p>
+      <button type="button" onClick={() => (again.value += 1)}>
+        Plan again
+      </button>
+    </p>
+  );
   if (problem)
     return (
       <>
         <ProblemNote problem={problem} />
+        {planAgain}
         {children(false)}
       </>
     );
@@ -169,13 +177,7 @@ function RequestedPlan({ approval, children }: RequestedPlanProps) {
       )}
       <AskedCommand approval={approval} />
       <PlanView made={made} refusals={({ refused }) => <RefusalList refused={refused} />} />
-      {!fits && (
-        <p>
-          <button type="button" onClick={() => (again.value += 1)}>
-            Check again
-          </button>
-        </p>
-      )}
+      {!fits && planAgain}
       {children(fits)}
     </>
   );

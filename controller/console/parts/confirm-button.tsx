@@ -6,8 +6,7 @@ import { useRef } from "preact/hooks";
 import { quoteForShell } from "../../../shared/text.ts";
 import { announce } from "../app/announce.ts";
 import { RehearsalNote } from "../app/rehearsal.tsx";
-import { type Problem, problemOf } from "../live/api.ts";
-import { renewSession } from "../live/session.ts";
+import { useChange } from "../live/use-change.ts";
 import { Command, ProblemNote } from "./page-parts.tsx";
 import { sentence } from "./sentence.ts";
 
@@ -29,27 +28,22 @@ interface ConfirmButtonProps extends ButtonLook {
   readonly allowed: boolean;
 }
 
+/** The reasons that were typed and not sent, by command. A run that pauses replaces its buttons, and closes their dialogs. */
+const typedReasons = new Map<string, string>();
+
 export function ConfirmButton({ act, reason: takes, does, allowed, ...look }: ConfirmButtonProps) {
   const { command, follows, kind = "plain", keyName, children } = look;
   const dialog = useRef<HTMLDialogElement>(null);
-  const reason = useSignal("");
-  const busy = useSignal(false);
-  const problem = useSignal<Problem | null>(null);
-  const confirm = async (event: SubmitEvent) => {
-    event.preventDefault();
-    busy.value = true;
-    problem.value = null;
-    try {
+  const bare = omitReason(command);
+  const reason = useSignal(typedReasons.get(bare) ?? "");
+  const { isBusy, problem, submit } = useChange(bare);
+  const confirm = (event: SubmitEvent): Promise<unknown> =>
+    submit(event, async () => {
       await act(reason.value);
-      announce(`Asked: ${does}`);
+      typedReasons.delete(bare);
+      announce(`The controller has accepted: ${does}`);
       dialog.current?.close();
-    } catch (error) {
-      problem.value = problemOf(error);
-      if (problem.value.status === 421) await renewSession();
-    } finally {
-      busy.value = false;
-    }
-  };
+    });
   // A second click could run a command twice, so the person first has to return to the page.
   const mayHaveActed = problem.value?.mayHaveActed;
   return (
@@ -81,6 +75,7 @@ export function ConfirmButton({ act, reason: takes, does, allowed, ...look }: Co
                 maxLength={500}
                 onInput={(event) => {
                   reason.value = event.currentTarget.value;
+                  typedReasons.set(bare, reason.value);
                 }}
               />
             </label>
@@ -88,8 +83,8 @@ export function ConfirmButton({ act, reason: takes, does, allowed, ...look }: Co
           <RehearsalNote />
           {problem.value && <ProblemNote problem={problem.value} />}
           <div class="actions">
-            <button type="submit" class="main" disabled={busy.value || mayHaveActed}>
-              {busy.value ? "Waiting for the controller …" : does}
+            <button type="submit" class="main" disabled={isBusy.value || mayHaveActed}>
+              {isBusy.value ? "Waiting for the controller …" : does}
             </button>
             <button type="button" onClick={() => dialog.current?.close()}>
               Back
@@ -103,8 +98,9 @@ export function ConfirmButton({ act, reason: takes, does, allowed, ...look }: Co
 }
 
 /** Commands end with `--reason "..."` where a reason is needed. */
+const omitReason = (command: string): string => command.split(' --reason "')[0] ?? "";
+
 function withReason(command: string, reason: string): string {
-  const [bare = ""] = command.split(' --reason "');
   if (reason === "") return command;
-  return `${bare} --reason ${quoteForShell(reason)}`;
+  return `${omitReason(command)} --reason ${quoteForShell(reason)}`;
 }

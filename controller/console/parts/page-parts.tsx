@@ -5,8 +5,9 @@ import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import { age } from "../../../shared/duration-text.ts";
 import { nameTab } from "../app/rehearsal.tsx";
-import type { Problem } from "../live/api.ts";
-import { silenceMs, streamProblem } from "../live/tab-stream.ts";
+import { isSessionRefused, type Problem } from "../live/api.ts";
+import { session } from "../live/session.ts";
+import { lostConnection, silenceMs, streamProblem } from "../live/tab-stream.ts";
 import { sentence } from "./sentence.ts";
 import { toneOf } from "./state.tsx";
 
@@ -71,7 +72,9 @@ export function SearchField({ label, value, change }: SearchFieldProps) {
   );
 }
 
+/** Shows nothing for a failed read while the top of the page says why all reads fail. */
 export function ProblemNote({ problem }: { readonly problem: Problem }) {
+  if (problem.isRetried && session.value && (lostConnection.value || isSessionRefused.value)) return null;
   return (
     <div class="note bad" role="alert">
       <strong>{problem.title}.</strong> {sentence(problem.detail)} {problem.remedy}

@@ -18,7 +18,6 @@ export function ClusterPicture({ status }: { readonly status: Status }) {
   const nodes = drawNodes(cluster, picture, status.drained);
   return (
     <section class="picture" aria-label={`Picture of ${cluster.name}`}>
-      {isStale.value && <p class="note bad">This page has lost contact with the controller. Every state is unknown.</p>}
       <Facts cluster={cluster} picture={picture} nodes={[...nodes.values()]} />
       <Related title="Needed by" clusters={neededBy} />
       {proxies.length > 0 && <Proxies proxies={proxies} />}

@@ -1,16 +1,16 @@
 /** Starts the plan on the screen after the operator types the cluster's name, or asks for approval if the cluster needs it. */
 
 import { type Signal, useSignal } from "@preact/signals";
-import { useMemo } from "preact/hooks";
+import { useMemo, useRef } from "preact/hooks";
 import { formatChange } from "../../../shared/advice/format-request.ts";
 import { capitalize, quoteForShell } from "../../../shared/text.ts";
 import { RehearsalNote } from "../app/rehearsal.tsx";
 import { go, to } from "../app/router.ts";
-import { encoded, type Problem, problemOf, read, send, start } from "../live/api.ts";
-import { renewSession } from "../live/session.ts";
-import type { Approval, FollowUp, Order, OrderPlan, Plan, Run } from "../messages.ts";
+import { type Problem, start } from "../live/api.ts";
+import { useChange } from "../live/use-change.ts";
+import type { Approval, Order, OrderPlan, Plan, Run } from "../messages.ts";
 import { Command, ProblemNote } from "../parts/page-parts.tsx";
-import { isJobId } from "../run/ask-button.tsx";
+import { abortBeforeUndo } from "./abort-before-undo.ts";
 import { addressRequest, isJob, namePower, nameSubjects, type PlanRequest } from "./plan-options.ts";
 import { listPlans } from "./plan-view.tsx";
 import { RefusalList } from "./refusals.tsx";
@@ -47,38 +47,26 @@ export function StartForm({ plan, request, isEdited, draft, changed }: StartForm
   const needsReason = overridden.length > 0;
   const { reason, ticket, keyPrefix } = draft;
   const typed = useSignal("");
-  const busy = useSignal(false);
-  const problem = useSignal<Problem | null>(null);
-  const key = `${keyPrefix}-${id}`;
-  const submit = async (event: SubmitEvent) => {
-    event.preventDefault();
-    busy.value = true;
-    problem.value = null;
-    try {
-      if (options.undo) await abortJob(options.undo, reason.value);
-      const [path, asked] = addressRequest(request, "runs");
-      const body = { ...asked, plan: id, reason: reason.value, ticket: ticket.value };
-      if (needsApproval) {
-        const approval = await start<Approval>(
-          "/v1/approvals",
-          isJob(request) ? body : { cluster: clusters[0], ...body },
-          key,
-        );
-        return go(to("approvals", approval.id));
-      }
-      const run = await start<Run | Order>(path, body, key);
-      go(to("runs", run.id));
-    } catch (error) {
-      problem.value = problemOf(error);
-      if (needsNewPlan(problem.value)) changed(problem.value);
-      if (problem.value.status === 421) await renewSession();
-    } finally {
-      busy.value = false;
-    }
+  const { isBusy, problem, submit } = useChange(does);
+  const hasAborted = useRef(false);
+  const begin = async (): Promise<void> => {
+    // A repeated start must reach the controller even if the first one has left nothing to undo.
+    if (options.undo && !hasAborted.current) await abortBeforeUndo(options.undo, reason.value);
+    hasAborted.current = true;
+    const key = `${keyPrefix}-${id}`;
+    const [path, asked] = addressRequest(request, "runs");
+    const body = { ...asked, plan: id, reason: reason.value, ticket: ticket.value };
+    if (!needsApproval) return go(to("runs", (await start<Run | Order>("start", path, body, key)).id));
+    const wanted = isJob(request) ? body : { cluster: clusters[0], ...body };
+    go(to("approvals", (await start<Approval>("approval", "/v1/approvals", wanted, key)).id));
+  };
+  const confirm = async (event: SubmitEvent): Promise<void> => {
+    const failure = await submit(event, begin);
+    if (failure && needsNewPlan(failure)) changed(failure);
   };
   const also = `${reason.value === "" ? "" : ` --reason ${quoteForShell(reason.value)}`}${ticket.value === "" ? "" : ` --ticket ${quoteForShell(ticket.value)}`}`;
   return (
-    <form class="start" onSubmit={submit}>
+    <form class="start" onSubmit={confirm}>
       <h2>{needsApproval ? `Ask to ${namePower(options) || verb}` : does}</h2>
       {needsApproval && (
         <p>
@@ -121,8 +109,8 @@ export function StartForm({ plan, request, isEdited, draft, changed }: StartForm
       {isEdited && <p class="note warn">The options have changed. Press “Plan with these” first.</p>}
       {problem.value && <ProblemNote problem={problem.value} />}
       {problem.value?.refused && <RefusalList refused={problem.value.refused} />}
-      <button type="submit" class="main" disabled={busy.value || isEdited || typed.value !== confirmation}>
-        {busy.value ? "Checking every node again …" : needsApproval ? "Ask for approval" : does}
+      <button type="submit" class="main" disabled={isBusy.value || isEdited || typed.value !== confirmation}>
+        {isBusy.value ? "Checking every node again …" : needsApproval ? "Ask for approval" : does}
       </button>
       <Command text={`${formatChange(request)} --plan ${id}${also}`} />
     </form>
@@ -145,18 +133,6 @@ function nameStart(request: PlanRequest, plan: Plan | OrderPlan): { confirmation
 /** No plan shows that a ticket is refused, so that refusal stays in the form, where the ticket can be corrected. */
 const needsNewPlan = ({ code, refused = [] }: Problem): boolean =>
   ["plan-changed", "approval-needed"].includes(code) || refused.some(({ rule }) => rule !== "ticket");
-
-const ABORT_CHECKS = 10;
-const ABORT_CHECK_MS = 500;
-
-/** If a command keeps its run open, the start that follows is refused, and says so. */
-async function abortJob(jobId: string, reason: string): Promise<void> {
-  const listOpen = async (): Promise<string[]> => (await read<FollowUp>(`/v1/runs/${encoded(jobId)}/undo`)).open;
-  for (const id of await listOpen())
-    await send("change", `/v1/${isJobId(id) ? "orders" : "runs"}/${encoded(id)}/abort`, { reason });
-  for (let checks = 0; checks < ABORT_CHECKS && (await listOpen()).length > 0; checks += 1)
-    await new Promise((resolve) => setTimeout(resolve, ABORT_CHECK_MS));
-}
 
 const randomKey = (): string =>
   [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, "0")).join("");

@@ -2,7 +2,7 @@
 
 import { formatSteering } from "../../../shared/advice/format-request.ts";
 import { go } from "../app/router.ts";
-import { encoded, read, send } from "../live/api.ts";
+import { encoded, lookUp, send } from "../live/api.ts";
 import { mayActOn } from "../live/session.ts";
 import type { FollowUp } from "../messages.ts";
 import { type ButtonLook, ConfirmButton } from "../parts/confirm-button.tsx";
@@ -37,7 +37,7 @@ function askRun({ does, run, accept, node, host }: Ask, reason: string): Promise
 
 /** Shows the plan of its undo. The run is aborted only when that plan is started. */
 async function planUndo(id: string): Promise<void> {
-  const { verb, clusters, options } = await read<FollowUp>(`/v1/runs/${encoded(id)}/undo`);
+  const { verb, clusters, options } = await lookUp<FollowUp>(`/v1/runs/${encoded(id)}/undo`);
   go(linkPlan(verb, clusters, options ?? {}));
 }
 
