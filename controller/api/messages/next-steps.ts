@@ -28,6 +28,8 @@ import { encodePlanOptions } from "./plan-options.ts";
 const KEPT_MS = 10_000;
 const MISSED_WITHIN_MS = 120_000;
 const MOVES_WITHIN_MS = 30_000;
+/** A rehearsal shortens heartbeats more than the deadlines of probes. A result that is queued behind hanging probes can take this long. */
+const REHEARSED_PROBES_MS = 15_000;
 
 interface KeptAdvice {
   /** Every cluster that was read for it. */
@@ -48,6 +50,7 @@ export function readFleetState(
 ): FleetState {
   const known = new Map(orchestrator.clusters().map((one) => [one.cluster.name, one]));
   const read = new Map<string, ClusterNow>();
+  const { speed } = orchestrator.observations;
   const readCluster = (name: string): ClusterNow | undefined => {
     onRead?.(name);
     const one = known.get(name);
@@ -64,7 +67,7 @@ export function readFleetState(
       isHeard: (host: string) => agentPresence(orchestrator.observations, host, orchestrator.now()).is === "present",
       readObservation: latestObservations(orchestrator.observations, name, orchestrator.now(), {
         digest: definition.digest,
-        maxAgeMs,
+        maxAgeMs: Math.max(maxAgeMs, speed > 1 ? REHEARSED_PROBES_MS * speed : 0),
       }),
     };
     read.set(name, now);
