@@ -13,7 +13,7 @@ import { DrainedHosts } from "../fleet/drained-hosts.tsx";
 import { encoded } from "../live/api.ts";
 import { useStatus } from "../live/status.ts";
 import type { Order, OrderStep } from "../messages.ts";
-import { NextSteps } from "../parts/next-steps.tsx";
+import { mayHaveNextSteps, NEXT_STEPS_AGAIN_MS, NextSteps } from "../parts/next-steps.tsx";
 import { Labelled, Loading, PageFoot, ProblemNote, StepProgress, Title, Up } from "../parts/page-parts.tsx";
 import { dateAndTime, nameSome, nameStep, sentence, timeOfDay, upper } from "../parts/sentence.ts";
 import { State, toneOf } from "../parts/state.tsx";
@@ -38,7 +38,7 @@ export function JobPage({ id }: { readonly id: string }) {
   const { state = "", verdict = "", steps = [], endedMs = 0 } = job ?? {};
   // Open runs outlast an aborted job.
   const isLive = endedMs === 0 || steps.some((step) => ["running", "paused", "aborting"].includes(step.state));
-  const wantedMs = isLive ? AGAIN_MS * (1 + Math.floor(steps.length / STEPS_PER_INTERVAL)) : 0;
+  const wantedMs = chooseInterval(job, isLive) * (1 + Math.floor(steps.length / STEPS_PER_INTERVAL));
   useEffect(() => setEveryMs(wantedMs), [wantedMs]);
   useEffect(() => {
     if (state !== "") announce(`${id} is ${state}. ${verdict}`);
@@ -65,11 +65,11 @@ export function JobPage({ id }: { readonly id: string }) {
       <p class="about">
         {id} · began {dateAndTime(startedMs)}
         {endedMs > 0 && ` · took ${took(endedMs - startedMs)}`}
-        {job.leftMs > 0 && state === "running" && ` · ~${about(job.leftMs)} left`}
+        {job.leftMs > 0 && state === "running" && ` · about ${about(job.leftMs)} left`}
         {deadlineMs > 0 && ` · deadline ${timeOfDay(deadlineMs)}`}
         {deadlineMs > 0 && endedMs === 0 && (leftMs > 0 ? `, ${took(leftMs)} left` : ", passed")}
       </p>
-      <Labelled facts={{ User: who, Reason: reason, Ticket: ticket }} />
+      <Labelled facts={{ "Started by": who, Reason: reason, Ticket: ticket }} />
       {problem && <ProblemNote problem={problem} />}
       {pause ? (
         <Paused
@@ -96,10 +96,16 @@ export function JobPage({ id }: { readonly id: string }) {
       {endedMs > 0 && <DrainedHosts drained={status?.drained.filter((host) => host.order === id) ?? []} />}
       {hosts.length > 0 && <HostPower hosts={hosts} />}
       <RunTimeline id={id} isOpen={isLive} events={steps.length} rowsAre="steps" />
-      <RunLog id={id} everyMs={2 * everyMs} />
+      <RunLog id={id} everyMs={isLive ? 2 * everyMs : 0} />
       <PageFoot command={`muster why ${id}`} path={path} />
     </div>
   );
+}
+
+/** Returns 0 for a job whose page can no longer change. */
+function chooseInterval(job: Order | null, isLive: boolean): number {
+  if (isLive) return AGAIN_MS;
+  return job && mayHaveNextSteps(job) ? NEXT_STEPS_AGAIN_MS : 0;
 }
 
 const POWER_COLUMNS: readonly Column<Order["hosts"][number]>[] = [
@@ -118,7 +124,7 @@ function HostPower({ hosts }: Pick<Order, "hosts">) {
   });
   return (
     <details class="options host-power" open={hosts.length <= FIRST_STEPS}>
-      <summary>Hosts, as this job last saw them: {counts.join(", ")}</summary>
+      <summary>Power of the hosts when this job last checked them: {counts.join(", ")}</summary>
       <Table of="hosts" columns={POWER_COLUMNS} rows={hosts} keyOf={({ host }) => host} />
     </details>
   );
@@ -161,7 +167,7 @@ function StepList({ steps, state }: Pick<Order, "steps" | "state">) {
         columns={STEP_COLUMNS}
         rows={shown}
         keyOf={({ index }) => String(index)}
-        detail={(step) => isDue(step.after) && step.sentence}
+        detail={(step) => isDue(step.after) && step.state !== "paused" && step.sentence}
         first={shown.length}
       />
       {shown.length < steps.length && (

@@ -6,10 +6,12 @@ import { describeRunningCommands, nameCommandPlace } from "../../../shared/text.
 import { nameResult, nameVerdictState } from "../../../shared/wire/shown-states.ts";
 import { announce } from "../app/announce.ts";
 import { to } from "../app/router.ts";
+import { useReadPart } from "../app/use-read.ts";
+import { encoded } from "../live/api.ts";
 import { useRun } from "../live/run-stream.ts";
 import type { Run } from "../messages.ts";
 import { Fold } from "../parts/fold.tsx";
-import { NextSteps } from "../parts/next-steps.tsx";
+import { mayHaveNextSteps, NEXT_STEPS_AGAIN_MS, NextSteps } from "../parts/next-steps.tsx";
 import { ErrorQuote } from "../parts/output.tsx";
 import { Labelled, Loading, PageFoot, ProblemNote, Title, Up } from "../parts/page-parts.tsx";
 import { upper } from "../parts/sentence.ts";
@@ -31,6 +33,10 @@ export function RunPage({ id }: { readonly id: string }) {
   useEffect(() => {
     if (state !== "") announce(`${id} is ${state}. ${verdict}`);
   }, [id, state, verdict]);
+  // The stream ends with the run.
+  const isLeftOver = run && run.endedMs > 0 && mayHaveNextSteps(run);
+  const path = isLeftOver ? `/v1/runs/${encoded(run.id || id)}?steps=exceptions` : null;
+  const later = useReadPart<Run>("the next steps", path, NEXT_STEPS_AGAIN_MS);
   if (problem) return <ProblemNote problem={problem} />;
   if (!run) return <Loading what={id} />;
   const target = { run: run.id, clusters: [run.cluster] };
@@ -66,7 +72,7 @@ export function RunPage({ id }: { readonly id: string }) {
       {pause && <About run={run} />}
       <ManualCommands run={run} target={target} />
       {run.refused.length > 0 && <RefusalList refused={run.refused} />}
-      <NextSteps steps={run.next} />
+      <NextSteps steps={(later ?? run).next} />
       {run.state === "running" && <Controls target={target} />}
       <TurnGrid run={run} />
       {hasPicture && <ClusterPicture status={status} />}
@@ -92,14 +98,14 @@ const TAB: Readonly<Record<string, string>> = { running: "▶ ", paused: "❚❚
 function About({ run }: { readonly run: Run }) {
   const { id, title, who, reason, ticket, elapsedMs, endedMs, leftMs, state } = run;
   const time = endedMs > 0 ? `took ${took(elapsedMs)}` : `${took(elapsedMs)} so far`;
-  const left = leftMs > 0 && state === "running" ? `~${about(leftMs)} left` : "";
+  const left = leftMs > 0 && state === "running" ? `about ${about(leftMs)} left` : "";
   const parts = [title, id, id === "" ? "" : time, left];
   return (
     <>
       <p class="about">{parts.filter(Boolean).join(" · ")}</p>
       <Labelled
         facts={{
-          User: who,
+          "Started by": who,
           Reason: reason,
           Ticket: ticket,
           "Aborted by": run.abortedBy,
@@ -118,7 +124,9 @@ function FirstError({ run }: { readonly run: Run }) {
 
 function Sentence({ run }: { readonly run: Run }) {
   const { state, sentence, verdict, usual } = run;
-  const usually = usual && state === "running" ? ` Usual here: ${between(usual.lowMs, usual.highMs)} in all.` : "";
+  // The line below the title has the better estimate, if there is one.
+  const showsUsual = usual && state === "running" && run.leftMs <= 0;
+  const usually = showsUsual ? ` Earlier runs took ${between(usual.lowMs, usual.highMs)} in total.` : "";
   const tone =
     state === "done"
       ? toneOf(nameVerdictState(run))
