@@ -77,7 +77,8 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     expect(text).toMatch(/DETACH LEAF \S+:3307 as memsql on agg-1 for leaf-4/);
     expect(text).toContain("leaf-2: the same as for leaf-1");
     expect(text).toContain("could not be read");
-    expect(text?.match(/the master promotes the replicas first/g)).toHaveLength(1);
+    const ofFirstLeaf = json.phases?.find(({ turn, gate }) => turn === "leaf-1" && gate?.why);
+    expect(text?.split(`Why: ${ofFirstLeaf?.gate?.why}`), "its reason is given once").toHaveLength(2);
     await inspect();
   });
 
@@ -163,7 +164,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     await page.getByRole("combobox", { name: "Reboot" }).selectOption("always");
     await page.getByRole("combobox", { name: "The leader" }).selectOption("db-3");
     await see("The options have changed");
-    await press("Plan with these");
+    await press("Update the plan");
     await see("muster patch --all --leader db-3 --hosts db-2,db-3 --reboot always --outage bi-1 --plan");
     expect(await readCells(table("hosts"))).toEqual([
       ...["Host", "Stop", "Patch", "Reboot", "Start"],
@@ -199,7 +200,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
 
     site.hostFacts = () => Promise.reject(new MusterError("internal", "no agent was asked"));
     await page.reload();
-    await see("Systems, kernels and boots are unknown");
+    await see("kernels and boot times could not be read");
     expect((await readFacts("db-1")).slice(1, 3)).toEqual(["? unknown", "? unknown"]);
   });
 
@@ -225,7 +226,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     await see("apt-get: E: Failed to fetch");
     await inspect();
     await page.getByLabel("Has updates").selectOption("yes");
-    await see("their answer is unknown: 2 of 3 hosts");
+    await see("The filter leaves out 2 of 3 hosts");
     expect(await table("hosts").locator("tbody th").allInnerTexts()).toEqual([expect.stringContaining("db-1")]);
   });
 
@@ -243,7 +244,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     await picker.getByRole("searchbox").fill("db-299");
     await picker.getByLabel("db-299").check();
     await measure();
-    await press("Plan with these");
+    await press("Update the plan");
     await see("--hosts db-299,db-300 --reboot if-needed --plan");
 
     site.beginPatch();
@@ -266,9 +267,9 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     await measure();
 
     await follow("Hosts");
-    await see("300 of 300 hosts present");
+    await see("300 of 300 hosts are present");
     await page.getByLabel("Find hosts").fill("db-298");
-    await page.getByRole("link", { name: "Drain db-298" }).waitFor();
+    await page.getByRole("link", { name: "Patch db-298" }).waitFor();
     await page.getByLabel("Find hosts").fill("");
     await press("Show all hosts");
     expect(await table("hosts").locator("tbody").count()).toBe(300);

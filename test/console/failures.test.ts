@@ -3,12 +3,12 @@
  * controller was asked. test/console/failed-changes.test.ts has the other buttons.
  */
 import { globSync, readFileSync } from "node:fs";
-import type { Browser, Page, Route } from "playwright-core";
+import type { Browser, Route } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { StartJobRequest } from "../../controller/runtime/run-requests.ts";
 import { MusterError } from "../../shared/errors.ts";
 import { openBrowser, whySkipped } from "./support/browser.ts";
-import { EACH_FAULT, FAULTS, openDisturbed, SOON } from "./support/disturb.ts";
+import { amendPlans, EACH_FAULT, FAULTS, openDisturbed, SOON } from "./support/disturb.ts";
 import { WITHIN_MS } from "./support/operate.ts";
 import { PatchSite } from "./support/patch-site.ts";
 import { APPROVAL, recordRequests } from "./support/steered-site.ts";
@@ -23,14 +23,6 @@ test("only one file of the console calls the network", () => {
   );
   expect(callers).toEqual(["controller/console/live/api.ts"]);
 });
-
-/** Gives every plan these fields. */
-async function amendPlans(page: Page, fields: object): Promise<void> {
-  await page.context().route(/\/plans$/, async (route) => {
-    const response = await route.fetch({ headers: await route.request().allHeaders() });
-    await route.fulfill({ json: { ...(await response.json()), ...fields } });
-  });
-}
 
 describe.skipIf(whySkipped !== "")(`the console without answers${whySkipped}`, { timeout: WITHIN_MS }, () => {
   let browser: Browser;

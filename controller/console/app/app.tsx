@@ -42,7 +42,7 @@ export function App() {
   return (
     <>
       <a class="skip" href="#main">
-        Skip to the page
+        Skip to content
       </a>
       <header class="top">
         <RehearsalBanner />
@@ -164,7 +164,7 @@ function LeaderNote() {
   const path = encodeURIComponent(`/${address.value.parts.map(encodeURIComponent).join("/")}`);
   return (
     <p class="note warn" role="status">
-      {now.controller} stands by: it shows everything and changes nothing.{" "}
+      {now.controller} is a standby controller, so you cannot change anything here.{" "}
       {now.leader !== "" && <a href={`/v1/leader?path=${path}`}>Open the leading controller</a>}
     </p>
   );

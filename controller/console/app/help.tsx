@@ -6,15 +6,15 @@ import { go } from "./router.ts";
 
 const KEYS: readonly (readonly [keys: string, does: string])[] = [
   ["?", "show or close this list"],
-  ["g c", "clusters, and what needs a person"],
-  ["g h", "history"],
-  ["g o", "hosts"],
-  ["g p", "power and the UPS"],
-  ["j  k", "next or previous row or node"],
+  ["g c", "go to Clusters"],
+  ["g h", "go to History"],
+  ["g o", "go to Hosts"],
+  ["g p", "go to Power"],
+  ["j  k", "move to the next or previous row or node"],
   ["Enter", "open the row or node"],
-  ["u", "up: from a node to its run, from a run to its cluster"],
+  ["u", "go up from a node to its run, or from a run to its cluster"],
   ["p", "pause the run that is shown"],
-  ["1 … 9", "a choice of a paused run"],
+  ["1 … 9", "pick one of the choices of a paused run"],
   ["Esc", "close a dialog"],
 ];
 
@@ -82,7 +82,7 @@ export function Help() {
   };
   return (
     <dialog ref={dialog} aria-labelledby="help-title" onClose={close}>
-      <h2 id="help-title">Keys</h2>
+      <h2 id="help-title">Keyboard shortcuts</h2>
       <dl class="keys">
         {KEYS.map(([keys, does]) => (
           <div key={keys}>
@@ -93,11 +93,11 @@ export function Help() {
       </dl>
       <label class="check">
         <input type="checkbox" checked={keysOff.value} onChange={(event) => turnKeys(event.currentTarget.checked)} />{" "}
-        Turn single keys off, except ?
+        Turn off all shortcuts except ?
       </label>
       {session.value && (
         <p class="dim">
-          You are {session.value.name || "root on this host"} ({session.value.role}), at the controller{" "}
+          You are {session.value.name || "root on this host"} ({session.value.role}), logged in to the controller{" "}
           {session.value.controller}.
         </p>
       )}

@@ -25,8 +25,8 @@ export function LoggedOut({ problem }: { readonly problem: Problem | null }) {
         </p>
       )}
       <p>
-        {provider ? "If that is down, use a terminal. " : ""}This prints a link that opens this console once, in your
-        name and with your rights:
+        {provider ? `If ${provider} is down, run` : "Run"} this command in a terminal. It prints a one-time link that
+        logs you in with your own name and role.
       </p>
       <p>
         <Command text="muster console" />

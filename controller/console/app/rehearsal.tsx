@@ -28,8 +28,8 @@ export function RehearsalNote() {
   if (!isRehearsal) return null;
   return (
     <p class="note rehearsed">
-      <strong>This is a rehearsal.</strong> The button acts on the simulator. The command does so only in a terminal
-      with the rehearsal's <code>MUSTER_CONTROLLER</code>.
+      <strong>This is a rehearsal.</strong> The button acts on the simulator. The command below does so only if{" "}
+      <code>MUSTER_CONTROLLER</code> points to this rehearsal.
     </p>
   );
 }

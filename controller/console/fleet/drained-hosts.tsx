@@ -38,7 +38,9 @@ export function DrainedHosts({ drained }: Pick<Status, "drained">) {
         columns={COLUMNS}
         rows={drained}
         keyOf={({ host }) => host}
-        detail={({ who, reason, job: jobId }) => <Labelled facts={{ User: who, Reason: reason, Job: jobId }} />}
+        detail={({ who, reason, job: jobId }) => (
+          <Labelled facts={{ "Drained by": who, Reason: reason, "Job name": jobId }} />
+        )}
       />
     </section>
   );

@@ -127,8 +127,8 @@ function describeUpdates(row: HostRow) {
   if (!inventory || !hasInventory(row)) return <PendingAnswer pending={row.updates} yes="pending" no="none" />;
   const { hasUpdates, updates, securityUpdates, heldUpdates, lastInstallMs, ageMs } = inventory;
   const details = [
-    updates > 0 && `${securityUpdates < 0 ? "unknown how many" : securityUpdates} for security`,
-    heldUpdates > 0 && `${heldUpdates} held`,
+    updates > 0 && `${securityUpdates < 0 ? "an unknown number" : securityUpdates} for security`,
+    heldUpdates > 0 && `${heldUpdates} held back`,
     updates >= 0 && `read ${age(ageMs)} ago`,
     lastInstallMs > 0 && `last install ${age(Math.max(0, Date.now() - lastInstallMs))} ago`,
   ];

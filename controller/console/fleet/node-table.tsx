@@ -60,7 +60,7 @@ function describeEvidence({ evidence, state, needsRestart, restartReason }: Node
       <Evidence text={evidence} />
       {needsRestart === "yes" && <strong> · Needs a restart ({restartReason})</strong>}
       {needsRestart === "unknown" && state !== "unknown" && (
-        <span class="dim"> · Unknown whether it needs a restart ({restartReason})</span>
+        <span class="dim"> · It is not known whether it needs a restart ({restartReason})</span>
       )}
     </div>
   );

@@ -135,6 +135,8 @@ export async function request(kind: RequestKind, path: string, init: RequestInit
   if (hasSessionEnded) isSessionRefused.value = true;
   throw new ApiError({
     ...problem,
+    // The detail names the rules, and repeats the list that the page shows.
+    ...(problem.refused?.length && { detail: "The last check before the start has refused the plan." }),
     remedy: hasSessionEnded ? AFTER_SESSION : (REMEDIES[problem.code] ?? problem.remedy),
     isRetried: kind === "read" && isTemporary(problem),
   });

@@ -48,7 +48,7 @@ function Request({ approval }: { readonly approval: Approval }) {
   const { id, who, reason, ticket, state, askedMs, untilMs, sentence, run } = approval;
   const what = nameApproval(approval);
   const waits = state === "waiting";
-  const until = waits ? `until ${timeOfDay(untilMs)}` : "";
+  const until = waits ? `expires at ${timeOfDay(untilMs)}` : "";
   return (
     <>
       <div class="title-line">
@@ -78,8 +78,9 @@ function Asked({ approval }: { readonly approval: Approval }) {
   return (
     <>
       <p class="note warn">
-        You asked for this, so somebody else must approve it: an approver, operator or admin of {clusters.join(", ")},
-        on this page or with <code>muster approve {id}</code>. It then starts at once, and this page follows it.
+        You asked for this, so somebody else must approve it. An approver, operator or admin of {clusters.join(", ")}{" "}
+        can do so on this page or with <code>muster approve {id}</code>. The job then starts at once, and this page
+        shows it.
       </p>
       <div class="actions">
         <Decline approval={approval}>Withdraw</Decline>
@@ -101,7 +102,7 @@ function Answer({ approval }: { readonly approval: Approval }) {
             <ConfirmButton
               act={approve}
               command={`muster approve ${id}`}
-              follows={`It starts at once on ${clusters.join(", ")}, in the name of ${who}; the log names you too.`}
+              follows={`The job starts at once on ${clusters.join(", ")}. The log records that ${who} asked for it and you approved it.`}
               reason="none"
               does="Approve"
               kind="main"
@@ -164,15 +165,15 @@ function RequestedPlan({ approval, children }: RequestedPlanProps) {
         {children(false)}
       </>
     );
-  if (!made) return <p class="dim">Checking every node. Nothing is changed …</p>;
+  if (!made) return <p class="dim">Muster is checking every node. This changes nothing.</p>;
   const isAsked = made.id === id;
   const fits = isAsked && !isRefused(made);
   return (
     <>
       {!isAsked && (
         <p class="note warn" role="alert">
-          The cluster has changed since {who} asked: the plan is {made.id} now, and {who} asked for {id}. It cannot be
-          approved like this. Decline it, so that {who} sees the new plan and asks again.
+          The plan has changed since {who} asked for it, so this request cannot be approved. Decline it, so that {who}{" "}
+          can read the new plan and ask again.
         </p>
       )}
       <AskedCommand approval={approval} />

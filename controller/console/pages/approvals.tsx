@@ -36,7 +36,7 @@ export function ApprovalsPage() {
       <Title tab="Approvals">Approvals</Title>
       {problem && <ProblemNote problem={problem} />}
       {!value && !problem && <Loading what="the approvals" />}
-      {value?.approvals.length === 0 && <p class="dim">Nothing waits for a second person.</p>}
+      {value?.approvals.length === 0 && <p class="dim">No request is waiting for approval.</p>}
       {value && value.approvals.length > 0 && (
         <Table
           of="requests"

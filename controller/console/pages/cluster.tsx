@@ -26,7 +26,7 @@ const AGAIN_MS = 10_000;
 export function ClusterPage({ name }: { readonly name: string }) {
   const status = useStatus(name);
   const cluster = status?.clusters.find((one) => one.name === name);
-  const products = useReadPart<Products>("the procedures", "/v1/products");
+  const products = useReadPart<Products>("the available actions", "/v1/products");
   const runs = useReadPart<Runs>("the earlier runs", `/v1/runs?cluster=${encoded(name)}&limit=${EARLIER}`, AGAIN_MS);
   if (!status || !cluster) return <Loading what={name} />;
   const attention = status.attention.filter((one) => one.cluster === name && one.reason !== "debt");
@@ -85,7 +85,9 @@ function Verbs({ cluster, verbs }: { readonly cluster: string; readonly verbs: r
         </a>
       ))}
       <span class="dim">
-        {mayActOn([cluster]) ? "Shows the plan first." : "Shows the plan. Your role may not start it."}
+        {mayActOn([cluster])
+          ? "Each button shows a plan first."
+          : "You can see the plans, but your role cannot start them."}
       </span>
     </div>
   );
@@ -99,13 +101,19 @@ function OpenRun({ cluster: { run, runState, runSentence } }: { readonly cluster
   );
 }
 
-function Debts({ cluster: { debts } }: { readonly cluster: ClusterStatus }) {
-  return debts.map(({ node, what, leftAs, sinceMs, run }) => (
-    <p key={`${node} ${what}`} class="note warn">
-      To restore on <strong>{node}</strong>: {leftAs} (run {run}, {dateAndTime(sinceMs)}). The next start or host return
-      reverses that.
-    </p>
-  ));
+/** What a stop has switched off is no news while the whole cluster is down or a run is working on it. */
+function Debts({ cluster: { debts, state, run: openRun } }: { readonly cluster: ClusterStatus }) {
+  if (debts.length === 0 || state === "stopped" || openRun !== "") return null;
+  return (
+    <div class="note warn">
+      <p>The next start of the cluster or return of the host reverses these changes:</p>
+      {debts.map(({ node, what, leftAs, sinceMs, run }) => (
+        <p key={`${node} ${what}`}>
+          <strong>{node}:</strong> {leftAs} (<a href={to("runs", run)}>{run}</a>, {dateAndTime(sinceMs)})
+        </p>
+      ))}
+    </div>
+  );
 }
 
 const WINDOWS_AGAIN_MS = 30_000;
@@ -120,7 +128,7 @@ function NextWindows({ cluster }: { readonly cluster: string }) {
   if (!value) return null;
   const { zone, openNow, windows } = value;
   const [first] = windows;
-  if (!first) return <p class="note warn">No maintenance window lies ahead.</p>;
+  if (!first) return <p class="note warn">No further maintenance window is scheduled.</p>;
   // Nothing restricts this cluster.
   if (openNow && first.closesMs === 0) return null;
   const formatEnd = (ms: number) => (ms === 0 ? "further notice" : formatInZone(ms, zone));

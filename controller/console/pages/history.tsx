@@ -14,7 +14,12 @@ const AGAIN_MS = 10_000;
 
 /** It belongs to the page's address, and not to the request. */
 const SHOW: Filter = { key: "show", label: "Show", flag: "", choices: ["jobs"] };
-const SEVERITY: Filter = { key: "severity", label: "At least", flag: "--severity", choices: ["warning", "critical"] };
+const SEVERITY: Filter = {
+  key: "severity",
+  label: "Minimum severity",
+  flag: "--severity",
+  choices: ["warning", "critical"],
+};
 const OF_JOBS: readonly Filter[] = [
   { key: "state", label: "State", flag: "--state", choices: ["running", "paused", "done", "failed", "aborted"] },
   { key: "who", label: "User", flag: "--who" },

@@ -67,7 +67,7 @@ export function HostsPage() {
   return (
     <>
       <Title tab="Hosts">
-        {present} of {rows.length} hosts present
+        {present} of {rows.length} hosts are present
       </Title>
       {value.advice.map((text) => (
         <p key={text} class="note bad">
@@ -75,7 +75,9 @@ export function HostsPage() {
         </p>
       ))}
       {facts.problem && (
-        <p class="note warn">Systems, kernels and boots are unknown. {sentence(facts.problem.detail)}</p>
+        <p class="note warn">
+          The operating systems, kernels and boot times could not be read. {sentence(facts.problem.detail)}
+        </p>
       )}
       {problem && <ProblemNote problem={problem} />}
       <SearchField label="Find hosts by name, cluster, system or kernel" value={search} change={setSearch} />
@@ -83,7 +85,7 @@ export function HostsPage() {
       {answering.problem && <ProblemNote problem={answering.problem} />}
       {unknownHosts > 0 && (
         <p class="note warn">
-          Left out because their answer is unknown: {unknownHosts} of {rows.length} hosts.
+          The filter leaves out {unknownHosts} of {rows.length} hosts, because it is not known whether they match.
         </p>
       )}
       {matching.problem && <ProblemNote problem={matching.problem} />}
@@ -97,7 +99,8 @@ export function HostsPage() {
       />
       {found.length === 0 && search + query + ofInventory !== "" && <p>No host matches.</p>}
       <p class="cut dim">
-        Agents read Updates and Reboot every few hours. An age with a link is that of the host's answer in a patch.
+        Agents check for updates and needed reboots every few hours. Where a time is a link, the answer comes from that
+        patch job.
       </p>
       {chosen.length > 0 && <OkToStop key={String(chosen)} hosts={chosen} />}
       <DrainedHosts drained={rows.flatMap(({ drained }) => drained ?? [])} />
@@ -151,7 +154,7 @@ function OkToStop({ hosts }: OkToStopProps) {
           OK to stop?<code>muster ok-to-stop {hosts.join(" ")}</code>
         </button>
         <a class="button" href={linkPlan("patch", [], { hosts })}>
-          Patch the selected …<code>{formatVerb("patch", [], { hosts })}</code>
+          Patch these hosts …<code>{formatVerb("patch", [], { hosts })}</code>
         </a>
       </div>
     </div>
@@ -162,7 +165,7 @@ function Verdict({ hosts }: OkToStopProps) {
   const { value, problem } = useRead<OkToStopResponse>(`/v1/ok-to-stop?hosts=${encoded(hosts.join(","))}`);
   const askedMs = useMemo(() => performance.now(), []);
   if (problem) return <ProblemNote problem={problem} />;
-  if (!value) return <p class="note">Checking every node. Nothing is changed …</p>;
+  if (!value) return <p class="note">Muster is checking every node. This changes nothing.</p>;
   const { ok, reasons, notes } = value;
   return (
     <div class={`note ${ok ? "good" : "bad"}`}>
@@ -170,10 +173,10 @@ function Verdict({ hosts }: OkToStopProps) {
         {ok ? "Yes" : "No"}: {hosts.join(", ")} {ok ? "can" : "cannot"} go down{hosts.length > 1 && " together"}.
       </strong>{" "}
       <span aria-live="off">Checked {age(Math.max(0, nowMs.value - askedMs))} ago.</span>
-      {ok && " This reserves nothing; a drain does."}
+      {ok && " The answer can change at any time. To reserve a host, drain it."}
       {reasons.map(({ cluster, rule, message, passesWhen }) => (
         <p key={`${cluster} ${rule} ${message}`}>
-          <strong>{cluster}</strong> ({rule}): {sentence(message)} Passes when {passesWhen}.
+          <strong>{cluster}:</strong> {sentence(message)} This check passes when {passesWhen}.
         </p>
       ))}
       {notes.map((note) => (

@@ -48,7 +48,7 @@ export function NodePage({ run, node }: { readonly run: string; readonly node: s
         ))}
       </ol>
       <h2>Log of this node</h2>
-      {entries.length === 0 && <p class="dim">Nothing yet.</p>}
+      {entries.length === 0 && <p class="dim">There are no entries yet.</p>}
       <div class="log">
         <ol>
           {entries.toReversed().map((entry) => (

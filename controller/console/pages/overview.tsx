@@ -38,7 +38,7 @@ export function Overview() {
       <h2>Clusters</h2>
       {clusters.length === 0 && !attention.some(({ reason }) => reason === "journal-gap") && (
         <p>
-          None yet. Add the first: <Command text="muster apply -f FILE" />
+          There are no clusters yet. To add one, run <Command text="muster apply -f FILE" />
         </p>
       )}
       {clusters.length > 0 && (
@@ -96,7 +96,7 @@ const COLUMNS: readonly Column<ClusterStatus>[] = [
     ),
   },
   {
-    heading: "Quorum, roles",
+    heading: "Quorum and roles",
     cell: ({ quorums, bindings }) =>
       [...quorums, ...bindings.map((one) => `${(one.title || one.name).toLowerCase()} ${one.node || "?"}`)].join(" · "),
   },
@@ -140,7 +140,7 @@ function Nodes({ cluster }: { readonly cluster: ClusterStatus }) {
 function OpenRun({ cluster }: { readonly cluster: ClusterStatus }) {
   const { run, runState, runSentence, runPhase, runPhases, runPausedMs, runLeftMs } = cluster;
   const paused = runPausedMs >= 0 ? `paused for ${inOneUnit(runPausedMs)}` : "";
-  const left = runLeftMs > 0 && paused === "" ? `~${about(runLeftMs)} left` : "";
+  const left = runLeftMs > 0 && paused === "" ? `about ${about(runLeftMs)} left` : "";
   return (
     <a class={`open-run ${toneOf(runState)}`} href={to("runs", run)}>
       <span class="run-name">{run}</span>
@@ -160,7 +160,7 @@ function SeveralClusters({ names }: { readonly names: readonly string[] }) {
   const toggle = (name: string) => setChosen(names.filter((one) => chosen.includes(one) !== (one === name)));
   return (
     <details class="options">
-      <summary>Several clusters at once</summary>
+      <summary>Act on several clusters at once</summary>
       <div class="verbs">
         <label class="pick">
           <input type="checkbox" checked={hasAll} onChange={() => setChosen(hasAll ? [] : names)} /> All clusters

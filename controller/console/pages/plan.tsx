@@ -16,7 +16,7 @@ import { listKnownNames } from "../plan/known-names.ts";
 import { addressRequest, linkPlan, namePower, nameSubjects, optionsIn } from "../plan/plan-options.ts";
 import { PlanOptionsForm } from "../plan/plan-options-form.tsx";
 import { isRefused, listPlans, PlanView } from "../plan/plan-view.tsx";
-import { RefusedPlan } from "../plan/refusals.tsx";
+import { RefusalList, RefusedPlan } from "../plan/refusals.tsx";
 import { StartForm, useStartDraft } from "../plan/start-form.tsx";
 import { usePlan } from "../plan/use-plan.ts";
 
@@ -68,8 +68,9 @@ export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; re
         </button>
       </div>
       {outdated.value && <ProblemNote problem={outdated.value} />}
+      {outdated.value?.refused && !(made && isRefused(made)) && <RefusalList refused={outdated.value.refused} />}
       {problem && <ProblemNote problem={problem} />}
-      {!made && !problem && <p class="dim">Checking every node. Nothing is changed …</p>}
+      {!made && !problem && <p class="dim">Muster is checking every node. This changes nothing.</p>}
       {made && (
         <PlanView
           made={made}
@@ -89,7 +90,7 @@ export function PlanPage({ cluster = "", verb }: { readonly cluster?: string; re
         <StartForm plan={made} request={request} isEdited={isEdited.value} draft={draft} changed={planAgain} />
       )}
       {made && !mayActOn(affected) && (
-        <p class="note">Starting this takes the operator role for {affected.join(", ")}.</p>
+        <p class="note">To start this plan, you need the operator role for {affected.join(", ")}.</p>
       )}
       <PageFoot command={formatPreview(request)} path={`/v1/status?cluster=${encoded(cluster)}`} />
     </>

@@ -59,7 +59,7 @@ export function PowerPage() {
             <a class="button" href={linkPlan("start", names, { powerOn: true, wholeSite: true })}>
               Power on …<code>muster start --all --power-on</code>
             </a>
-            <span class="dim">Shows the plan first. A deadline is among its options.</span>
+            <span class="dim">Each button shows a plan first. A power-off can have a deadline.</span>
           </div>
         </>
       )}
@@ -89,8 +89,8 @@ function UpsState({ ups }: { readonly ups: Ups }) {
           Status: flags.map((flag) => (FLAGS[flag] ? `${FLAGS[flag]} (${flag})` : flag)).join(", "),
           "Logged in to upsd": name && (ups.loggedIn ? "yes" : "no"),
           "upsmon.conf needs": ups.hostsyncSeconds > 0 && <code>HOSTSYNC {ups.hostsyncSeconds}</code>,
-          Feeds: ups.clusters.join(", "),
-          "To start again": ups.toStart.join(", "),
+          "Supplies power to": ups.clusters.join(", "),
+          "Clusters to start again": ups.toStart.join(", "),
           [armed ? "Armed by" : "Disarmed by"]: who && `${who}, ${dateAndTime(atMs)}`,
           Reason: reason,
         }}
@@ -126,7 +126,7 @@ function ArmButton({ ups }: { readonly ups: Ups }) {
 
 function describeArming({ armed, phase, power, clusters, powerOff }: Ups): string {
   if (armed && phase !== "idle") return "The jobs of this outage are aborted, and Muster starts nothing again.";
-  if (armed) return "In a power cut Muster only reports, and the databases run until the battery is empty.";
+  if (armed) return "In a power cut Muster only reports it, and the databases run until the battery is empty.";
   const does = `stops ${clusters.join(", ")}${powerOff ? " and powers the hosts off" : ""}`;
   const now = power === "battery" ? " The UPS is on battery now, so the stop may begin at once." : "";
   return `In a power cut Muster ${does}, without a maintenance window or further approval. It starts them again when power is back.${now}`;

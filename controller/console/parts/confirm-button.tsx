@@ -53,7 +53,7 @@ export function ConfirmButton({ act, reason: takes, does, allowed, ...look }: Co
         class={kind}
         data-key={keyName}
         disabled={!allowed}
-        title={allowed ? command : "Your role may not do this"}
+        title={allowed ? command : "Your role does not allow this"}
         onClick={() => {
           problem.value = null;
           dialog.current?.showModal();

@@ -28,7 +28,7 @@ export function Loading({ what }: { readonly what: string }) {
 export function PageFoot({ command, path }: { readonly command: string; readonly path: string }) {
   return (
     <footer class="page-foot">
-      <span>The same in a terminal</span> <Command text={command} /> <a href={path}>as JSON</a>
+      <span>In a terminal:</span> <Command text={command} /> <a href={path}>View as JSON</a>
     </footer>
   );
 }

@@ -8,7 +8,9 @@ import { namePower } from "../plan/plan-options.ts";
 
 export const upper = (text: string): string => (/^[a-z]+[ ,;:]/.test(text) ? capitalize(text) : text);
 
-export const sentence = (text: string): string => `${upper(text)}${/[.!?]$/.test(text) ? "" : "."}`;
+export const fullStop = (text: string): string => (/[.!?]$/.test(text) ? text : `${text}.`);
+
+export const sentence = (text: string): string => fullStop(upper(text));
 
 /** "stop bi-prod", "drain pg on db-1", "reboot db-1". */
 export const nameStep = ({ verb, cluster, host }: Readonly<Record<"verb" | "cluster" | "host", string>>): string =>

@@ -76,6 +76,7 @@ const WORDS: Readonly<Record<string, string>> = {
   ended: "command ended",
   ahead: "waiting",
   already: "already done",
+  reached: "being confirmed",
   seen: "verified",
   unneeded: "not needed",
   without: "left out",

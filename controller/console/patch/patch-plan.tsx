@@ -42,7 +42,7 @@ export function PatchPlan({ steps }: { readonly steps: readonly Step[] }) {
   return (
     <section aria-label="Hosts by stage">
       <h2>{rows.length === 1 ? "1 host" : `${rows.length} hosts, in this order`}</h2>
-      {hasCheck(steps) && <p class="dim">A host whose check finds nothing to do is left alone.</p>}
+      {hasCheck(steps) && <p class="dim">Muster leaves a host alone if its check finds nothing to do.</p>}
       {rows.length > FIRST_ROWS && (
         <SearchField label="Find hosts by name or cluster" value={search} change={setSearch} />
       )}

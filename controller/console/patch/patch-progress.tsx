@@ -103,8 +103,10 @@ function StageCell({ row, stage }: { readonly row: HostRow; readonly stage: Stag
   );
 }
 
-/** That a host waits for the one before it goes without saying. */
+/** That a host waits for the one before it goes without saying, and the top of the page explains a paused step. */
 function explainRow(row: HostRow): string {
   const step = findCurrentStep(row);
-  return step?.sentence && row.result !== "waiting" ? `${nameStep(step)}: ${step.sentence}` : "";
+  return step?.sentence && step.state !== "paused" && row.result !== "waiting"
+    ? `${nameStep(step)}: ${step.sentence}`
+    : "";
 }

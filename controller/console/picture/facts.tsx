@@ -42,7 +42,7 @@ export function Facts({ cluster, picture: { bindings, quorums, notes }, nodes }:
       ))}
       {quorums.length === 0 && (
         <Fact label="Quorum" value={`Not counted for ${cluster.title}`} tone="calm">
-          <a href="/hosts">Ask whether a host can go down</a>
+          <a href="/hosts">Check whether a host can go down</a>
         </Fact>
       )}
     </dl>

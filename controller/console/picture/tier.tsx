@@ -13,7 +13,7 @@ import { nameStanding } from "./facts.tsx";
 const MODES: Readonly<Record<string, string>> = {
   serial: "stop one at a time",
   parallel: "stop in parallel",
-  unknown: "in an order that is not known",
+  unknown: "stop in an unknown order",
 };
 
 interface OpenRun {
@@ -52,7 +52,7 @@ export function TierColumn({ tier: { name, mode }, position, nodes, run }: TierP
       {isLarge && <NodeMap nodes={nodes} />}
       {isLarge && (
         <button type="button" class="button small" aria-expanded={showsAll} onClick={() => setShowsAll(!showsAll)}>
-          {showsAll ? "Fold" : "Show all"} {nodes.length} nodes<span class="unseen"> of {name}</span>
+          {showsAll ? "Collapse" : "Show all"} {nodes.length} nodes<span class="unseen"> of {name}</span>
         </button>
       )}
       <ul class="cards">

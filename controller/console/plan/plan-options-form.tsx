@@ -23,7 +23,7 @@ const TASK_LABELS: Readonly<Record<(typeof TASK_OPTIONS)[number], string>> = {
   before: "Task before each stop",
   whileDown: "Task while a node is down",
   byTask: "Task that restarts the nodes itself",
-  after: "Task once a node is back",
+  after: "Task after a node is back",
   undo: "Undo the tasks of this run",
 };
 
@@ -54,12 +54,12 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
         <div class="fields">
           {(verb === "patch" || verb === "restart") && (
             <label class="field">
-              Hosts at once, at most
+              Maximum number of hosts at once
               <input
                 name="parallel"
                 type="number"
                 min={1}
-                placeholder={verb === "patch" ? "10; in an outage one, then all" : "1 for a task"}
+                placeholder={verb === "patch" ? "10 (in an outage: one, then the rest)" : "1 if a task runs"}
                 defaultValue={String(options.parallel || "")}
               />
             </label>
@@ -82,7 +82,7 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
           {isHostVerb(verb) && (
             <Field
               name="job"
-              label="The job that has drained the host"
+              label="Job name (the same for a drain and its return)"
               example="new-disks"
               names={known.jobs}
               options={options}
@@ -94,7 +94,7 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
           {isHonoured("at", verb) && (
             <Field
               name="at"
-              label="Not before this time, with its zone"
+              label="Earliest start, with time zone"
               example="2027-01-09T22:00:00+01:00"
               names={[]}
               options={options}
@@ -104,14 +104,14 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
             <>
               <Field
                 name="soak"
-                label="Soak: watch the first node this long"
+                label="Soak time (how long to watch the first node)"
                 example="2m"
                 names={["0s", "1m", "5m"]}
                 options={options}
               />
               <Field
                 name="siteChecks"
-                label="Site checks, instead of the cluster file's"
+                label="Site checks (replace those in the cluster file)"
                 example="NAME or none"
                 names={["none"]}
                 options={options}
@@ -149,7 +149,7 @@ export function PlanOptionsForm({ request: { verb, clusters, options }, known, e
         ))}
         {verb === "stop" && <PowerOffFields options={options} known={known} />}
         {options.wholeSite && <input type="hidden" name="site" value="true" />}
-        <button type="submit">Plan with these</button>
+        <button type="submit">Update the plan</button>
       </form>
     </details>
   );

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { between, took } from "../../../shared/duration-text.ts";
-import { describeEstimate } from "../../../shared/estimate-text.ts";
+import { describeEstimate, isTelling } from "../../../shared/estimate-text.ts";
 import {
   describePlaces,
   explainArguments,
@@ -16,7 +16,7 @@ import {
 import { formatArgv, formatCount } from "../../../shared/text.ts";
 import { showSteps } from "../../../shared/wire/shown-states.ts";
 import type { OrderPlan, Plan, PlannedPhase } from "../messages.ts";
-import { nameSome, nameStep, timeOfDay } from "../parts/sentence.ts";
+import { fullStop, nameSome, nameStep, timeOfDay } from "../parts/sentence.ts";
 import { PatchPlan } from "../patch/patch-plan.tsx";
 import { groupParts } from "../run/group-parts.ts";
 
@@ -121,8 +121,10 @@ function PlannedSteps({ steps }: Pick<OrderPlan, "steps">) {
         {[...steps.entries()].map(([index, step]) => (
           <li key={index}>
             <span class="phase-name">{nameStep(step)}</span> <code>{step.argv.join(" ")}</code>{" "}
-            {step.verb === "power-off" && step.argv.length === 0 && "(left as it is) "}
-            <span class="dim">{step.after.length > 0 && `after ${step.after.map((one) => one + 1).join(", ")}`}</span>
+            {step.verb === "power-off" && step.argv.length === 0 && "(its power is not switched) "}
+            <span class="dim">
+              {step.after.length > 0 && `after step ${step.after.map((one) => one + 1).join(", ")}`}
+            </span>
           </li>
         ))}
       </ol>
@@ -136,16 +138,15 @@ function PlanSummary({ plan, hasEstimate }: { readonly plan: Plan; readonly hasE
   const hosts = new Set(nodes.map(({ host }) => host)).size;
   const { shown, unchecked } = splitWarnings(warnings);
   const usually =
-    usual && hasEstimate
-      ? ` · earlier runs ${between(usual.lowMs, usual.highMs)}, last time ${took(usual.lastMs)}`
+    usual && !isTelling(plan.estimate)
+      ? `Earlier runs took ${between(usual.lowMs, usual.highMs)}, and the last one took ${took(usual.lastMs)}.`
       : "";
   return (
     <>
       <p class="about">
         {title} · {formatCount(nodes.length, "node")} on {formatCount(hosts, "host")} · checked at {timeOfDay(madeMs)}
-        {usually}
       </p>
-      {hasEstimate && <TimeToBook made={plan} />}
+      {hasEstimate && (usually ? <p>{usually}</p> : <TimeToBook made={plan} />)}
       {shown.map((text) => (
         <p key={text} class="note warn">
           {text}
@@ -295,8 +296,7 @@ function PlannedRow({ phase, number }: NumberedPhase) {
       {already.length > 0 && <p class="dim">Already done: {already.join(", ")}</p>}
       {gate && (
         <p class="gate">
-          Then waits for: {gate.condition}
-          <span class="dim">: {gate.why}</span>
+          Done when: {fullStop(gate.condition)} {gate.why !== "" && <span class="dim">Why: {fullStop(gate.why)}</span>}
         </p>
       )}
     </li>

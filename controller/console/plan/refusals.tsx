@@ -19,10 +19,10 @@ export function RefusalList({ refused }: { readonly refused: readonly Refusal[] 
   );
 }
 
-function RefusalText({ refusal: { rule, message, passesWhen, risk } }: { readonly refusal: Refusal }) {
+function RefusalText({ refusal: { message, passesWhen, risk } }: { readonly refusal: Refusal }) {
   return (
     <>
-      <strong>{rule}</strong> {sentence(message)} Passes when {passesWhen}.
+      <strong>{sentence(message)}</strong> This check passes when {passesWhen}.
       {risk !== "" && <b class="risk"> Overriding it {risk}.</b>}
     </>
   );
@@ -44,9 +44,7 @@ export function RefusedPlan({
 }: RefusedPlanProps) {
   return (
     <section class="refused" aria-label={`Refused for ${cluster}`}>
-      <h2>
-        Refused by {refused.length} {refused.length === 1 ? "rule" : "rules"}
-      </h2>
+      <h2>Muster refuses this plan</h2>
       <NextSteps steps={next} />
       <ul class="refusals">
         {refused.map((refusal) => (
@@ -77,11 +75,11 @@ export function RefusedPlan({
                 Plan with an outage of {cluster}
               </button>
             ) : refusal.override === "" ? (
-              <span class="dim">Nothing overrides it.</span>
+              <span class="dim">This rule cannot be overridden.</span>
             ) : (
               <span class="dim">
                 <code>{refusal.override}</code>
-                {refusal.accepts !== "" && " (recorded with your name)"}
+                {refusal.accepts !== "" && " (the log records an override with your name)"}
               </span>
             )}
           </li>

@@ -70,18 +70,18 @@ export function StartForm({ plan, request, isEdited, draft, changed }: StartForm
       <h2>{needsApproval ? `Ask to ${namePower(options) || verb}` : does}</h2>
       {needsApproval && (
         <p>
-          This needs a second person: an approver, operator or admin who sees the same plan. It starts as soon as one
-          approves it, within an hour. <a href="/approvals">What waits already</a>
+          Another approver, operator or admin must approve this plan within an hour. It starts as soon as they do.{" "}
+          <a href="/approvals">See the open requests</a>
         </p>
       )}
       {options.undo && <p>If {options.undo} is still open, it is aborted first.</p>}
-      {options.at && <p>Once started, it waits until {options.at} and checks the clusters again.</p>}
+      {options.at && <p>The job waits until {options.at}, and then checks the clusters again.</p>}
       {options.inWindow && !options.at && (
-        <p>Once started, it waits for a maintenance window and checks the clusters again.</p>
+        <p>The job waits for a maintenance window, and then checks the clusters again.</p>
       )}
       <label class="field">
-        {needsApproval ? "Reason, for the second person and the log" : "Reason, for the log"}
-        {needsReason && ` (required to override the ${overridden.join(" and the ")})`}
+        {needsApproval ? "Reason (for the approver and the log)" : "Reason (for the log)"}
+        {needsReason && `. It is required to override the ${overridden.join(" and the ")}.`}
         <input
           required={needsReason}
           value={reason.value}
@@ -106,7 +106,7 @@ export function StartForm({ plan, request, isEdited, draft, changed }: StartForm
         />
       </label>
       <RehearsalNote />
-      {isEdited && <p class="note warn">The options have changed. Press “Plan with these” first.</p>}
+      {isEdited && <p class="note warn">The options have changed. Press “Update the plan” first.</p>}
       {problem.value && <ProblemNote problem={problem.value} />}
       {problem.value?.refused && <RefusalList refused={problem.value.refused} />}
       <button type="submit" class="main" disabled={isBusy.value || isEdited || typed.value !== confirmation}>

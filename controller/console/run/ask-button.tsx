@@ -65,7 +65,7 @@ const DOES: Readonly<Record<Ask["does"], string>> = {
   undo: "Show the plan of the undo",
   retry: "Run it again",
   skip: "Continue without it",
-  "host-dead": "It is dead",
+  "host-dead": "Declare the host dead",
   "hard-off": "Cut the power",
 };
 
@@ -94,9 +94,10 @@ export function Controls({ target }: { readonly target: AskTarget }) {
 
 const FOR_RUN = {
   pause: "Running commands finish, and Muster starts nothing new until somebody resumes the run.",
-  abort: "Running commands finish, the lock is released, and nothing is undone.",
+  abort: "Running commands finish, and the run ends. Nothing is undone, so stopped nodes stay stopped.",
 };
 const FOR_JOB = {
-  pause: "Open steps continue, and no further step begins until somebody resumes the job.",
-  abort: "Open steps continue, and no further step begins. What is stopped or drained stays so.",
+  pause: "Running steps continue, and no further step begins until somebody resumes the job.",
+  abort:
+    "Running steps continue, and no further step begins. Stopped nodes stay stopped, and drained hosts stay drained.",
 };

@@ -23,8 +23,8 @@ export function ManualCommands({ run, target }: { readonly run: Run; readonly ta
             <Command text={line} />
             <p class="follows">
               {needsConfirmation
-                ? `Muster may not see its result. Once it has ${mayFail ? "ended, even with an error" : "succeeded"}, confirm it.`
-                : "Muster continues when it sees the result. Confirm the command only if it does not."}
+                ? `Muster may be unable to see the result. Once the command has ${mayFail ? "ended, even with an error" : "succeeded"}, confirm it.`
+                : "Muster continues when it sees the result. Confirm the command only if the run does not continue."}
             </p>
             {confirmation && <WordButton choice={confirmation} target={target} />}
           </li>

@@ -35,16 +35,17 @@ export function Paused({ target, pause, meanwhile }: PausedProps) {
           Still in progress despite the pause: <strong>{node}</strong> {says}
         </p>
       ))}
-      {pause.commands.map(({ host, line }) => (
-        <p key={`${host} ${line}`}>
-          After your go-ahead, Muster runs on <strong>{host}</strong>: <code>{line}</code>
+      {[...Map.groupBy(pause.commands, ({ line }) => line)].map(([line, same]) => (
+        <p key={line}>
+          After your go-ahead, Muster runs this on <strong>{same.map(({ host }) => host).join(", ")}</strong>:{" "}
+          <code>{line}</code>
         </p>
       ))}
       {pause.ongoingRisk && <p class="note warn">Whatever you choose, {pause.ongoingRisk}.</p>}
       {pause.roles && <RolesTable roles={pause.roles} />}
       <div class="choose">
         <h2>
-          Choose <span class="dim">or leave it paused; checks continue</span>
+          Choose what to do <span class="dim">or leave it paused while Muster keeps checking</span>
         </h2>
         <ol class="choices">
           {pause.choices.map((choice, i) => (
@@ -108,11 +109,11 @@ function RolesTable({ roles }: { readonly roles: NonNullable<Pause["roles"]> }) 
     <div class="scroll">
       <table>
         <caption>
-          {title}: planned at {timeOfDay(plannedMs)}, and now
+          {title} in the plan of {timeOfDay(plannedMs)} and now
           {lookAgeMs >= 0 && (
             <>
               {" "}
-              (checked <Age ms={lookAgeMs} /> ago{by.length > 0 && `, ${by.join(" and ")} say so`})
+              (checked <Age ms={lookAgeMs} /> ago{by.length > 0 && `, according to ${by.join(" and ")}`})
             </>
           )}
           {disputed !== "" && `: ${disputed}`}

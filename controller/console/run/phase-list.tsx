@@ -6,6 +6,7 @@ import { to } from "../app/router.ts";
 import type { Gate, Run, RunPhase, RunStep } from "../messages.ts";
 import { Evidence } from "../parts/evidence.tsx";
 import { Age } from "../parts/page-parts.tsx";
+import { fullStop } from "../parts/sentence.ts";
 import { State, signOf, toneOf } from "../parts/state.tsx";
 import { groupParts } from "./group-parts.ts";
 import { countSteps, findPhaseState, findStepState } from "./step-state.ts";
@@ -111,9 +112,8 @@ export function GateLine({ gate, within }: { readonly gate: Gate | null; readonl
   if (!gate?.condition) return null;
   return (
     <p class="gate">
-      Waits for: {gate.condition}
-      {gate.why !== "" && <span class="dim">: {gate.why}</span>}
-      {within !== "" && <span class="dim">. Pauses after {spelled(within)}</span>}
+      Done when: {fullStop(gate.condition)} {gate.why !== "" && <span class="dim">Why: {fullStop(gate.why)}</span>}{" "}
+      {within !== "" && <span class="dim">The run pauses if this takes over {spelled(within)}.</span>}
     </p>
   );
 }

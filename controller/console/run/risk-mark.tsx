@@ -6,7 +6,7 @@ import type { Choice } from "../messages.ts";
 const MARKS: Readonly<Record<string, string>> = {
   "writes-lost": "can lose data",
   downgrade: "a downgrade can lose data",
-  "half-changed": "may start half changed servers",
+  "half-changed": "may start partly changed servers",
   "quorum-lost": "can lose the quorum",
   outage: "risks an outage",
   failover: "can cause a failover",

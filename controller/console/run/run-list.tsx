@@ -14,7 +14,7 @@ import { type Column, Table } from "../parts/table.tsx";
 import { isJobId } from "./ask-button.tsx";
 
 export function RunList({ runs }: { readonly runs: readonly RunInfo[] }) {
-  if (runs.length === 0) return <p class="dim">Nothing was run yet.</p>;
+  if (runs.length === 0) return <p class="dim">There are no runs yet.</p>;
   const ids = new Set(runs.map(({ id }) => id));
   // A run stands alone if a filter or the end of the page has cut off its job.
   const byJob = Map.groupBy(runs, ({ order }) => (ids.has(order) ? order : ""));

@@ -86,3 +86,11 @@ export async function openDisturbed(browser: Browser, site: OrchestratorApi): Pr
   };
   return { ...operated, page, link: served.link, disturb };
 }
+
+/** Gives every plan these fields. */
+export async function amendPlans(page: Page, fields: object): Promise<void> {
+  await page.context().route(/\/plans$/, async (route) => {
+    const response = await route.fetch({ headers: await route.request().allHeaders() });
+    await route.fulfill({ json: { ...(await response.json()), ...fields } });
+  });
+}

@@ -17,7 +17,7 @@ test(`shows each command of a manual stop, and asks before each phase of a start
     await visit(`/clusters/bi/plan/${verb}`);
     await page.getByText("Options", { exact: true }).click();
     await page.getByLabel(label).check();
-    await press("Plan with these");
+    await press("Update the plan");
     await see(`${flag} --plan`);
     await start("bi", `${verb} bi`);
   };

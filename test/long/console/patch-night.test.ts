@@ -39,12 +39,12 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
 
     await follow("Drain etcd-2");
     await page.getByText("Options", { exact: true }).click();
-    await page.getByLabel("The job").fill("disks");
+    await page.getByLabel("Job name").fill("disks");
     await page.getByLabel("to continue").fill("etcd-2");
     expect(await page.getByRole("button", { name: /^Drain etcd-2/ }).isDisabled(), "the job is not planned yet").toBe(
       true,
     );
-    await press("Plan with these");
+    await press("Update the plan");
     await see(/--job disks --plan/);
     await start("etcd-2", "Drain etcd-2");
     await reach("done");
@@ -52,7 +52,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
 
     await visit("/hosts");
     await follow("Drain etcd-3");
-    await see("Refused by");
+    await see("Muster refuses this plan");
     await visit("/");
     await see("Drained hosts");
     await inspect();
@@ -69,7 +69,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     await visit("/clusters/etcd-lab");
     await see(new RegExp(`Next maintenance window: ${day}.* 22:00 CES?T`));
     await follow(/^roll/i);
-    await see("Refused by");
+    await see("Muster refuses this plan");
     await inspect();
     await press("Wait for the window");
     await start("etcd-lab", "Roll etcd-lab");
@@ -102,7 +102,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     await visit("/clusters/etcd-lab");
     await follow(/^patch/i);
     await page.getByRole("combobox", { name: "Reboot" }).selectOption("always");
-    await press("Plan with these");
+    await press("Update the plan");
     await see(/--reboot always --plan/);
     await inspect();
     await start("etcd-lab", "Ask for approval");
@@ -139,7 +139,7 @@ describe.skipIf(whySkipped !== "")(`a patch night in the console${whySkipped}`, 
     const json = { name: "ann", controller: "ctl", leads: true, leader: "", ...rights };
     await page.route("**/v1/session", (route) => route.fulfill({ json }), { times: 1 });
     await visit("/plan/drain?host=etcd-3");
-    await see("takes the operator role for etcd-lab");
+    await see("you need the operator role for etcd-lab");
     expect(await page.locator("form.start").count()).toBe(0);
   });
 

@@ -24,7 +24,7 @@ test(`powers the site off with an approval, cuts a hanging host, and powers it o
   await see("No UPS is configured");
   await follow(/^Power off/);
   await page.getByRole("group", { name: "Keep these hosts on" }).getByLabel("etcd-3").check();
-  await press("Plan with these");
+  await press("Update the plan");
   await see("muster stop --all --keep-on etcd-3 --power-off --plan");
   await inspect();
   await start("power off etcd-lab", "Ask for approval");
@@ -45,7 +45,7 @@ test(`powers the site off with an approval, cuts a hanging host, and powers it o
   await visit("/clusters/etcd-lab/plan/start");
   await page.getByText("Options", { exact: true }).click();
   await page.getByLabel("First power the hosts on").check();
-  await press("Plan with these");
+  await press("Update the plan");
   await see("--power-on --plan");
   await start("etcd-lab", "Power on and start");
   await reach("done");
@@ -73,7 +73,7 @@ test(
     expect(await page.locator("form.start").count(), "a mistyped deadline is not dropped").toBe(0);
     await page.getByText("Options", { exact: true }).click();
     await page.getByLabel("Deadline").fill("30 min");
-    await press("Plan with these");
+    await press("Update the plan");
     await see("UNKNOWN whether it fits in 30 min");
     await see("--within 30m --plan");
     await inspect();

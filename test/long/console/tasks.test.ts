@@ -26,7 +26,7 @@ test.skipIf(whySkipped !== "")(
 
     await visit("/clusters/wh-prod/plan/restart?canary=true");
     await page.getByLabel("Task while a node is down").fill("move-data");
-    await page.getByRole("button", { name: "Plan with these" }).click();
+    await page.getByRole("button", { name: "Update the plan" }).click();
     await see("Task move-data, for");
     expect(await page.locator("h2 .verb").allTextContents()).toEqual(["canary", "stop", "start"]);
     await start("wh-prod", "");
