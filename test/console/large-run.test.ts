@@ -98,7 +98,7 @@ test.skipIf(whySkipped !== "")(
     const timeline = page.getByRole("region", { name: "Timeline" });
     await timeline.getByText("The 12 longest of 1000 nodes.").waitFor();
     expect(await page.locator(".labelled div").allTextContents()).toEqual([
-      "User ann",
+      "Started by ann",
       "Reason new disks",
       "Ticket CHG-7",
     ]);
