@@ -316,7 +316,7 @@ export class InputError extends MusterError {
   constructor(problems: readonly Problem[]) {
     super("bad-input", problems.map((p) => `${p.file}:${p.line}: ${p.message} (${p.fix})`).join("\n"));
     this.name = "InputError";
-    this.problems = problems;
+    this.problems = problems.map(({ file, line, message, fix }) => ({ file, line, message, fix }));
   }
 }
 

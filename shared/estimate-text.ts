@@ -12,14 +12,14 @@ export const isTelling = (estimate: Estimate | null | undefined): estimate is Es
 
 /** "Takes about 12 min; bi-prod is down for about 9 min." What was never measured makes it a minimum. */
 export function describeEstimate(estimate: Estimate | null | undefined): string {
-  if (!isTelling(estimate)) return "No time estimate yet.";
+  if (!isTelling(estimate)) return "There is no time estimate yet, because Muster has not done this here before.";
   const { totalMs, outages, unmeasured, excludesWindows } = estimate;
   const format = (ms: number): string =>
     unmeasured.length > 0 ? `at least ${formatRounded(ms, Math.floor)}` : `about ${formatRounded(ms, Math.ceil)}`;
   const longest = outages.filter(({ ms }) => ms >= 1_000).toSorted((a, b) => b.ms - a.ms);
   const down = limitNames(longest.map(({ cluster, ms }) => `${cluster} is down for ${format(ms)}`));
   const total = `Takes ${format(totalMs)}${excludesWindows ? ", and any wait for a window" : ""}`;
-  const unknown = unmeasured.length > 0 ? ` Not measured here yet: ${limitNames(unmeasured).join(", ")}.` : "";
+  const unknown = unmeasured.length > 0 ? ` Muster has not yet timed ${limitNames(unmeasured).join(", ")} here.` : "";
   return `${[total, ...down].join("; ")}.${unknown}`;
 }
 

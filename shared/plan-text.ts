@@ -89,13 +89,3 @@ export function explainArguments(commands: readonly Invocation[]): string[] {
 /** Each silent node of a large cluster has a reason of its own. */
 const MAX_REASONS = 8;
 const READS_AGAIN = "Arguments that come from the nodes are read again right before each command, and may differ then.";
-
-/** Begins each warning about something that Muster could not check. */
-const UNCHECKED = "Not checked";
-
-/** Separates the warnings that a short plan only counts. The others lose the name of their risk, which nobody has to type. */
-export function splitWarnings(warnings: readonly string[]): { shown: string[]; unchecked: string[] } {
-  const groups = Object.groupBy(warnings, (text) => (text.startsWith(UNCHECKED) ? "unchecked" : "shown"));
-  const shown = (groups.shown ?? []).map((text) => text.replace(/^Risk of [\w-]+: /, "Risk: "));
-  return { shown, unchecked: groups.unchecked ?? [] };
-}

@@ -2,6 +2,23 @@
 
 export const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
+/** The words with which Muster's messages begin. Any other first word may be the name of a cluster, unit or program. */
+const OPENERS: ReadonlySet<string> = new Set(
+  `a after all an another any at before both each every everything for if in it its no nobody none not nothing on one only
+  running some that the their there these this unless until what when whether while with without you`.split(/\s+/),
+);
+
+/** Turns a message into a sentence. The first word keeps its spelling if it may be a name, or is one of `names`. */
+export function toSentence(text: string, names: readonly string[]): string {
+  const [word = ""] = text.split(" ", 1);
+  const begun = OPENERS.has(word) && !names.includes(word) ? capitalize(text) : text;
+  return /[.!?]$|^$/.test(begun) ? begun : `${begun}.`;
+}
+
+/** Replaces a name where it is a whole word, so that texts about different nodes or hosts can be compared. */
+export const maskName = (text: string, name: string, mask: string): string =>
+  text.replaceAll(/[\w.-]*\w/g, (word) => (word === name ? mask : word));
+
 /** "1 node", "2 nodes". `many`: a plural that is not the noun with an s. */
 export const formatCount = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;
@@ -58,8 +75,8 @@ export function describeRunningCommands(
 ): string {
   if (mode === "manual") return "Run no command of this run until Muster shows it again.";
   const nodes = steps.filter(({ state }) => state === "commanded").map(nameCommandPlace);
-  if (nodes.length === 0) return "This run has no command running; Muster starts nothing new.";
-  return `Still running: the command on ${nodes.join(", ")}; it finishes and its result is recorded. Muster starts nothing new.`;
+  if (nodes.length === 0) return "The run has no command running, and starts none while it is paused.";
+  return `The command on ${nodes.join(", ")} is still running, and Muster will record its result. The run starts no other while it is paused.`;
 }
 
 /** A command line for a screen. A script that begins with a comment is shown as that comment. */

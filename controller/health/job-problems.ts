@@ -4,11 +4,12 @@ import { formatSteering } from "../../shared/advice/format-request.ts";
 import { findNode } from "../../shared/cluster/cluster.ts";
 import { listNames } from "../../shared/document/nearest.ts";
 import { inOneUnit } from "../../shared/duration-text.ts";
+import { toSentence } from "../../shared/text.ts";
 import { bringsBack } from "../../shared/verbs.ts";
 import type { Approval } from "../cluster/approvals/approval.ts";
 import { describeDrain } from "../cluster/plan/drain/drained-nodes.ts";
 import { isRollHalf } from "../cluster/plan/drain/roll-halves.ts";
-import { isSeenRestored, nameOwedState } from "../cluster/plan/node-states.ts";
+import { describeOwedState, isSeenRestored } from "../cluster/plan/node-states.ts";
 import { describeUnfinished } from "../cluster/plan/unfinished/describe-unfinished.ts";
 import {
   isAttended,
@@ -45,7 +46,11 @@ export function listJobProblems(view: ClusterView, approvals: readonly WaitingAp
 function findPausedRun({ open, autostart, ongoingWork, cluster, wallMs }: ClusterView): Problem[] {
   if (open?.run.status.is !== "paused" || isLeftToAutostart(open.run, autostart)) return [];
   const { id, status } = open.run;
-  const message = `${id} paused for ${inOneUnit(wallMs - status.atMs)}: ${status.reason}${ongoingWork && `.${ongoingWork}`}`;
+  const reason = toSentence(
+    status.reason,
+    cluster.nodes.map(({ name }) => name),
+  );
+  const message = `${id} has been paused for ${inOneUnit(wallMs - status.atMs)}. ${reason}${ongoingWork}`;
   return [{ code: "run-paused", subjects: [id], message, command: `muster why ${cluster.name}` }];
 }
 
@@ -78,7 +83,7 @@ function listPausedJobs(view: ClusterView): Problem[] {
   return listUnfinished(view, { kind: "open-work" }).flatMap(({ work: { id } }): Problem[] => {
     const { status } = view.findJob(id) ?? {};
     if (status?.is !== "paused") return [];
-    const message = `${id} paused for ${inOneUnit(view.wallMs - status.atMs)}: ${status.reason}`;
+    const message = `${id} has been paused for ${inOneUnit(view.wallMs - status.atMs)}: ${status.reason}`;
     return [{ code: "order-paused", subjects: [id], message, command: `muster why ${id}` }];
   });
 }
@@ -173,8 +178,11 @@ export function findDebts(view: ClusterView): Problem[] {
     ({ debt }) => !drained.has(findNode(cluster, debt.node)?.host ?? "") && !isSeenRestored(snapshot, debt),
   );
   if (debts.length === 0) return [];
-  const alike = Map.groupBy(debts, ({ debt, job: jobId }) => `${nameOwedState(definition, debt.what)} (run ${jobId})`);
-  const texts = [...alike].map(([leftAs, same]) => `${listSome(same.map(({ debt }) => debt.node))}: ${leftAs}`);
+  const alike = Map.groupBy(debts, ({ debt, job: jobId }) => `${describeOwedState(definition, debt.what)} by ${jobId}`);
+  const texts = [...alike].map(
+    ([leftAs, same]) =>
+      `${listSome(same.map(({ debt }) => debt.node))} ${same.length === 1 ? "was" : "were"} left ${leftAs}`,
+  );
   const subjects = debts.map(({ debt }) => debt.node);
-  return [{ code: "debt", subjects, message: `not restored yet on ${listSome(texts, "; ")}` }];
+  return [{ code: "debt", subjects, message: listSome(texts, "; ") }];
 }

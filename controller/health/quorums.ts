@@ -100,8 +100,10 @@ export function describeMargin(
     return { name: nameQuorum(known), ...describeSpare(known) };
   });
   const tight = groups.filter(({ tone }) => tone !== "good");
-  const margins = (tight.length > 0 ? tight : groups).map(({ name, text }) => `${name}: ${text.toLowerCase()}`);
-  return [count, ...new Set(margins)].join(". ");
+  const margins = [...Map.groupBy(tight.length > 0 ? tight : groups, ({ sentence }) => sentence)].map(
+    ([sentence, same]) => `${sentence} (${[...new Set(same.map(({ name }) => name))].join(", ")})`,
+  );
+  return [count, ...margins].join(". ");
 }
 
 function countNodes(

@@ -11,7 +11,7 @@ import type { Definition } from "../definition/schema.ts";
 import { isNormalText, normalizeText } from "../document/decode-text.ts";
 import { type Difference, listDifferences } from "../document/list-differences.ts";
 import { oneOf, shorten } from "../document/nearest.ts";
-import { describeUnknownKey, type Inspected } from "../document/read.ts";
+import type { DocumentProblem, Inspected } from "../document/read.ts";
 import { readText } from "../document/read-text.ts";
 import { isSingleWord, readName } from "../document/spellings.ts";
 import { InputError, type Problem } from "../errors.ts";
@@ -138,11 +138,11 @@ function validateCluster(definitions: Definitions, file: string, text: string, f
 const AGENT_KEYS: readonly string[] = ["observeOnly", "pinnedOptions", "patching", "tasks"];
 const CONTROLLER_KEYS: readonly string[] = ["ups", "notifications", "checks", "oidc"];
 
-function explainMisplacedKey(problem: Problem, definition: Definition | undefined): Problem {
-  const isAbout = (key: string): boolean => problem.message.startsWith(describeUnknownKey(key));
+function explainMisplacedKey(problem: DocumentProblem, definition: Definition | undefined): Problem {
+  const isAbout = (key: string): boolean => problem.unknownKey === key;
   if (AGENT_KEYS.some(isAbout)) return { ...problem, fix: "it belongs in /etc/muster/agent.yaml on each host" };
   if (CONTROLLER_KEYS.some(isAbout)) return { ...problem, fix: "it belongs in /etc/muster/controller.yaml" };
-  if (/^approval\.\d+ is "(patch|drain|return)"/.test(problem.message))
+  if (problem.invalidPath?.[0] === "approval")
     return {
       ...problem,
       fix: `write one of: ${PROCEDURES.join(", ")}. Any of them covers patches, roll covers drains, and start covers returns`,

@@ -33,9 +33,16 @@ export interface ReadDocument<T> {
   lineOf(path: readonly PropertyKey[]): number;
 }
 
+/** A problem, with what a reader needs to give a better hint than the schema's. */
+export interface DocumentProblem extends Problem {
+  readonly unknownKey?: string;
+  /** The path of a value that is none of those allowed. */
+  readonly invalidPath?: readonly PropertyKey[];
+}
+
 /** A document as far as it is readable: its problems, and its value if there are none. */
 export interface Inspected<T> {
-  readonly problems: readonly Problem[];
+  readonly problems: readonly DocumentProblem[];
   readonly value: T | null;
   /** The plain data, for checks beyond the schema; null if the YAML itself is invalid. */
   readonly raw: unknown;
@@ -145,14 +152,15 @@ const NOT_TEXT = {
 };
 const NOT_UTF8 = { message: "it has a byte that is not UTF-8, as in a Windows code page", fix: NOT_TEXT.fix };
 
-function explain(issue: z.core.$ZodIssue, file: string, lineOf: LineOf, schema: z.core.$ZodType): Problem[] {
+function explain(issue: z.core.$ZodIssue, file: string, lineOf: LineOf, schema: z.core.$ZodType): DocumentProblem[] {
   const where = issue.path.length > 0 ? issue.path.map(String).map(shorten).join(".") : "the document";
   switch (issue.code) {
     case "unrecognized_keys":
       return issue.keys.slice(0, LIMITS.problems).map((key) => ({
         file,
         line: lineOf([...issue.path, key]),
-        message: `${describeUnknownKey(key)} in ${where}`,
+        message: `unknown key "${shorten(key)}" in ${where}`,
+        unknownKey: key,
         fix: hint(issue) ?? rightKey(key, knownKeys(schema, issue.path)),
       }));
     case "invalid_type": {
@@ -179,6 +187,7 @@ function explain(issue: z.core.$ZodIssue, file: string, lineOf: LineOf, schema: 
           line: lineOf(issue.path),
           message: `${where} is ${describe(issue.input)}`,
           fix: `write one of: ${issue.values.map(String).join(", ")}`,
+          invalidPath: issue.path,
         },
       ];
     case "invalid_union":
@@ -193,8 +202,6 @@ function explain(issue: z.core.$ZodIssue, file: string, lineOf: LineOf, schema: 
       ];
   }
 }
-
-export const describeUnknownKey = (key: string): string => `unknown key "${shorten(key)}"`;
 
 /** A longer list of keys is not read. */
 const MAX_KEYS_LISTED = 30;

@@ -93,7 +93,7 @@ describe.skipIf(whySkipped !== "")(`the web console${whySkipped}`, { timeout: WI
     await tabTo(page, /^restart/i);
     await page.keyboard.press("Enter");
     await page.getByRole("button", { name: /^Restart bi-1/ }).waitFor();
-    await see("No time estimate yet.");
+    await see("There is no time estimate yet");
     await tabTo(page, /^Reason/);
     await page.keyboard.type("TLS");
     await tabTo(page, /^Type bi-1/);

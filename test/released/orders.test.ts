@@ -11,11 +11,14 @@ const { wallMs, streams, disks }: Recording = JSON.parse(
 const REWORDED: [string, string][] = [
   ["Still under way:", "Still running:"],
   ["TOOK  WHERE", "TOOK  DETAIL"],
+  ["leave it paused; checks continue", "leave it paused"],
+  ["cut the power of h4", "retry the power-off of h4 by cutting its power"],
   ["leave it here", "end the job here"],
   ["host to go off", "host to power off"],
   ["wait as long again", "wait again, with the same timeout"],
   ["it is left as it is", "it may stay on, and whatever runs there crashes if its power is cut"],
   ["go on without", "continue without"],
+  ["No further cluster is touched. Still", "Nothing new is started. Still"],
   ["paused the order", "paused the job"],
   ["the order paused", "the job paused"],
   ["steps of an order", "steps of a job"],
@@ -39,7 +42,14 @@ const dropUndoing = (text: string) =>
 /** Of the options of a request, its log had only the deadline, the window and the overrides. */
 const dropOptions = (text: string) =>
   text.replace(/;? (--(reboot \w+|job \w+|power-o(n|ff))|wholeSite=true)(?=[; ])/g, "");
-const unpad = (screen = "") => dropOptions(dropUndoing(screen.replace(/\s+/g, " ")));
+/** The release counted a job's only cluster, put the costs of a choice in parentheses, and gave no state of a cluster at a pause. */
+const dropLayout = (text: string) =>
+  text
+    .replace(/^(\w+) (1 cluster|\S+) · order/, "$1 · order")
+    .replace(/ \w+: No node is seen up\./g, "")
+    .replace(/[().]/g, "")
+    .toLowerCase();
+const unpad = (screen = "") => dropLayout(dropOptions(dropUndoing(screen.replace(/\s+/g, " "))));
 const parse = (json = "") => JSON.parse(dropUndoing(json));
 
 /** The simulated disk has written before its promise is returned, so agents find everything when they start. */

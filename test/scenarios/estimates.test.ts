@@ -123,8 +123,8 @@ test("without a history, short prescribed waits are no estimate, and a longer mi
   expect(await exits(0, "plan restart db")).not.toContain("Takes");
   await carryOut("restart db");
   expect(await exits(0, "plan restart db")).toMatch(/Takes about 6 min; db is down for about 6 min/);
-  expect(await exits(0, "plan restart db --while-down change")).toMatch(/at least.*yet: task change\./);
-  expect(await exits(0, "plan patch db --outage db --reboot never")).toMatch(/at least.*yet: the patch\./);
+  expect(await exits(0, "plan restart db --while-down change")).toMatch(/at least.*yet timed task change here/);
+  expect(await exits(0, "plan patch db --outage db --reboot never")).toMatch(/at least.*yet timed the patch here/);
 });
 
 test("SingleStore: tasks before the stop, and what follows once the nodes are up, are no part of the outage", async () => {

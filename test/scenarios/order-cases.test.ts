@@ -43,7 +43,7 @@ test("AtScale: a stop with a deadline goes on around a running replica, and reco
   const site = await openHistorySite({ product: "atscale" });
   // The order fails, because e2 is not seen stopped.
   const screen = await site.exits(1, "stop db --without e2 --within 30m --yes -o wide");
-  expect(screen.replace(/\s+/g, " ")).toContain("Risk of failover: in a stop without e2");
+  expect(screen.replace(/\s+/g, " ")).toContain("Risk: in a stop without e2");
   expect(site.listRunning()).toEqual(["e2"]);
 });
 
@@ -104,7 +104,7 @@ test("SingleStore: a roll leaves the master running while the agent of a leaf is
 test("Ocient: a start without the only Loader says that pipelines are resumed without it", async () => {
   const site = await openHistorySite({ product: "ocient" });
   await site.carryOut("stop db");
-  expect(await site.exits(0, "plan start db --without l1 -o wide")).toContain("Risk of pipeline-before-loaders");
+  expect(await site.exits(0, "plan start db --without l1 -o wide")).toContain("Risk: in a start without l1");
 });
 
 test("SingleStore: the master's host returns although the child aggregator is down", async () => {
@@ -119,7 +119,7 @@ test("SingleStore: a stop remembers the redundancy, so a start can leave out a d
   await site.carryOut("stop db");
   site.stage.hosts.get("l1")?.switchOff();
   await site.pass(120_000);
-  expect(await site.exits(0, "start db --without l1 --yes -o wide")).toContain("Risk of failover");
+  expect(await site.exits(0, "start db --without l1 --yes -o wide")).toContain("Risk: in a start without l1");
   expect(site.listRunning()).toEqual(["m1", "c1", "l2"]);
 });
 

@@ -60,7 +60,7 @@ test("a leaf that hangs does not make its neighbour look failed", SLOW, async ()
   await exits(0, "abort db");
   fleet.hosts.fault("l1:stop-hangs", false);
   await type("status");
-  expect(fleet.sentence).toMatch(/^Aborted: l1 failed: /);
+  expect(fleet.sentence).toMatch(/^Aborted: the command is still running on l1 /);
 });
 
 test(
@@ -70,7 +70,7 @@ test(
     const { fleet, type, exits } = await begin("ocient", "f2:start-fails", "restart db --graceful");
     await fleet.pass(120_000);
     await type("abort db");
-    expect(fleet.sentence).toMatch(/^Aborted: f2 failed: .*metadata store.*Nodes: .*f1[\w, ]* ready/);
+    expect(fleet.sentence).toMatch(/^Aborted: f2 needs help: .*metadata store.*Nodes: .*f1[\w, ]* ready/);
     expect(await exits(0, "status db")).toMatch(/f2 +foundation +failed /);
   },
 );
@@ -97,13 +97,13 @@ test("a refused login is one refusal that names the file, needs a person, and st
   const { fleet, exits } = await openDesk("singlestore");
   (fleet.hosts as SingleStoreHosts).setFault("m1", "sql-denied", true);
   const screen = await exits(3, "plan stop db");
-  expect(screen).toMatch(/REFUSED by 1 rule.*login-refused.*singlestore.password on m1/s);
+  expect(screen).toMatch(/REFUSED by 1 rule.*singlestore.password on m1/s);
   // In the node's state, and in the refusal.
   expect(screen.match(/access denied/g), screen).toHaveLength(2);
   expect(await exits(1, "status --check")).toContain("Muster cannot log in to m1");
   const report = `${createTemporaryFolder()}/report`;
   await exits(0, `capture db --anonymize --to ${report}`);
-  expect(await exits(3, `plan stop --capture ${report}`)).toMatch(/REFUSED by 1 rule.*login-refused.*access denied/s);
+  expect(await exits(3, `plan stop --capture ${report}`)).toMatch(/REFUSED by 1 rule.*cannot log in.*access denied/s);
 });
 
 test("a stepwise roll asks once for each node, and shows the commands of its turn", SLOW, async () => {

@@ -26,7 +26,7 @@ async function restartOcient(roles: string[], flags = ""): Promise<void> {
   const scene = ocientScene({ text: declare(roles, { combinedRoles: true }) });
   const { exits, apply } = await openCli(scene.fleet);
   await apply(declare(roles.slice(0, 1)));
-  expect(await exits(3, "plan stop oc")).toMatch(/role-mismatch.*`roles: \[\w+, \w+\]`/s);
+  expect(await exits(3, "plan stop oc -o wide")).toMatch(/role-mismatch.*`roles: \[\w+, \w+\]`/s);
   await expect(apply(declare(roles))).rejects.toMatchObject({
     problems: [{ fix: expect.stringContaining("`combinedRoles: true`") }],
   });

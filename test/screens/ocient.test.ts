@@ -1,6 +1,6 @@
 /** @module-tag long */
 
-import { beforeAll, describe, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { planView } from "../../controller/api/messages/plan-message.ts";
 import { runView } from "../../controller/api/messages/run-message.ts";
 import { statusView } from "../../controller/api/messages/status-message.ts";
@@ -52,6 +52,13 @@ describe.each(Object.keys(SCREENS))("%s", (name) => {
   });
 });
 
+it("says how long a quiesce has waited, and never that there is nothing to do while systemd counts down", () => {
+  const waiting = renderExplain(night.held, WALL_MS, { width: 300, colour: false });
+  expect(waiting).toMatch(/in \d+ min systemd kills it/);
+  expect(waiting).not.toContain("Nothing to do");
+  expect(night.asked.pause?.reason).toMatch(/not stopped after 25 min/);
+});
+
 const ROLLED: PlanOptions = { overrides: [], without: [], leader: null, nodes: ["f-1", "l-1"] };
 
 /** A query holds a quiesce. Before it: what a stop would interrupt, and what a roll would do. */
@@ -75,7 +82,7 @@ async function startNight() {
   await scene.fleet.start("start");
   await scene.fleet.pass(45_000);
   await scene.fleet.until(
-    () => /2 needed; a-1: no successful start logged yet/.test(scene.fleet.sentence),
+    () => /a-1 to be ready: no successful start logged yet.*1 of 2 so far/.test(scene.fleet.sentence),
     "what the group needs is told",
   );
   return { gathering: running(scene) };

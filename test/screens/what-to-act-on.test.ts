@@ -79,5 +79,5 @@ test("a runbook that starts nodes says how to lift a hold", async () => {
 
 test("a roll from the file alone warns of no order", async () => {
   const site = await openSite();
-  expect(await site.exits(0, "plan roll -f docs/examples/fleet/oc.yaml")).not.toContain("Risk of");
+  expect(await site.exits(0, "plan roll -f docs/examples/fleet/oc.yaml")).not.toContain("Risk:");
 });

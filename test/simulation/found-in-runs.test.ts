@@ -118,7 +118,7 @@ test("a command without a goal is not issued for a node that is not seen", async
   await stage.clock.until(() => stage.witness.starts.length > 0, 60_000);
   stage.hosts.get("sentinel1")?.losePower(3_600_000);
   await stage.pass(90_000);
-  expect(operator.sentence).toContain("Checking sentinel1 before set-master");
+  expect(operator.sentence).toContain("Checking sentinel1 before its command");
   expect([...stage.witness.logs.of("db.1").issued.keys()].join()).not.toContain("sentinel1");
 });
 

@@ -42,7 +42,7 @@ export function judgeRequest(product: Product, plan: AcceptedPlan, ending: Endin
   // `--leader` is the override of the refusal that names the writes which only the former leader has.
   const hasChosenLeader = plan.overridden.some(({ override }) => override?.startsWith("--leader"));
   const harms = ending.harms.filter(({ harm }) => !(hasChosenLeader && OLDER_COPY_LEADS.includes(harm)));
-  const costs = readToldCosts(plan.warnings, DEFINITIONS[product]);
+  const costs = readToldCosts(plan, DEFINITIONS[product]);
   const nodes = Object.keys(LAYOUTS[product].roles);
   const unnamed = harms.filter((harm) => !isNamed(product, harm, texts) && !wasTold(harm, costs, nodes));
   const failovers = harms.filter((harm) => FAILOVERS.includes(harm.harm) && !isAllowed(product, plan, harm));

@@ -1,5 +1,6 @@
 /** A person who reads the plan of a request, adds the overrides that its refusals name, types it, and waits for its end. */
 
+import type { RiskWarning } from "../../controller/cluster/plan/plan-types.ts";
 import type { Harm } from "../simulation/products/model.ts";
 import { LONGEST_WAIT_MS } from "../simulation/products/shorten-waits.ts";
 import { LAYOUTS } from "./layouts.ts";
@@ -17,6 +18,7 @@ export interface AcceptedPlan {
   /** The request with its overrides. */
   readonly line: string;
   readonly warnings: readonly string[];
+  readonly risks?: readonly RiskWarning[];
   readonly overridden: readonly Refusal[];
 }
 
@@ -49,7 +51,13 @@ export async function readPlan(site: StateSite, request: string): Promise<Accept
     if (exit === BAD_USAGE && round === 0) return null;
     if (exit !== 0 && exit !== REFUSED) throw new Error(`the plan of ${line} exited with ${exit}: ${out}${err}`);
     const plan: unknown = JSON.parse(out);
-    if (exit === 0) return { line, warnings: collectLists<string>(plan, "warnings"), overridden };
+    if (exit === 0)
+      return {
+        line,
+        warnings: collectLists<string>(plan, "warnings"),
+        risks: collectLists<RiskWarning>(plan, "risks"),
+        overridden,
+      };
     const refused = collectLists<Refusal>(plan, "refused");
     if (refused.length === 0 || refused.some(({ override }) => !override)) return null;
     overridden.push(...refused);

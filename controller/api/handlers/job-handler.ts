@@ -23,6 +23,7 @@ import { type Answers, type ApiContext, leading, namingLeader, requireFields } f
 import { NO_AGE } from "../messages/age.ts";
 import { addJobAdvice } from "../messages/job-choices.ts";
 import { findTimeLeft, jobInfo, jobView } from "../messages/job-message.ts";
+import { describeJobMargin } from "../messages/margin.ts";
 import { estimateView, planView } from "../messages/plan-message.ts";
 import { decodePlanOptions } from "../messages/plan-options.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
@@ -217,7 +218,14 @@ function askOf({ what, who, reason, cluster, accept }: AskJob): OperatorJobReque
   }
 }
 
-const view = ({ orchestrator, clock }: ApiContext, job: Job): JobMessage => ({
-  ...addJobAdvice(orchestrator, job, jobView(orchestrator, job, clock.wall()), clock.wall()),
-  leftMs: findTimeLeft(orchestrator, job, clock.wall()),
-});
+function view({ orchestrator, clock }: ApiContext, job: Job): JobMessage {
+  const message = addJobAdvice(orchestrator, job, jobView(orchestrator, job, clock.wall()), clock.wall());
+  const { status } = job;
+  return {
+    ...message,
+    ...(status.is === "paused" && {
+      pause: { ...message.pause, margin: describeJobMargin(orchestrator, job, status) },
+    }),
+    leftMs: findTimeLeft(orchestrator, job, clock.wall()),
+  };
+}

@@ -10,14 +10,14 @@ import { sendPatches } from "../../../shared/wire/patched-streams.ts";
 import { freshTimers } from "../../cluster/run/base/timers.ts";
 import type { Run } from "../../cluster/run/model/run.ts";
 import type { OperatorRequest } from "../../cluster/run/operator-request.ts";
-import { describeMargin, listDrainedNodes, listStoppingNodes } from "../../health/quorums.ts";
+import { listStoppingNodes } from "../../health/quorums.ts";
 import { evaluateAhead } from "../../runtime/execution/evaluate-ahead.ts";
 import type { RunRecord } from "../../runtime/run-requests.ts";
 import { type Answers, type ApiContext, leading, requireFields } from "../context.ts";
 import { unapprovedView } from "../messages/approval-message.ts";
-import { currentCluster } from "../messages/cluster-state.ts";
 import { waitingView } from "../messages/job-message.ts";
 import { runNodeView } from "../messages/log-message.ts";
+import { describeClusterMargin } from "../messages/margin.ts";
 import { adviseAfterWork, adviseOn } from "../messages/next-steps.ts";
 import { describeRunPower } from "../messages/power-message.ts";
 import { hindrancesOf, refusedView, runView } from "../messages/run-message.ts";
@@ -151,15 +151,6 @@ async function viewInOwnTurn(context: ApiContext, record: RunRecord): Promise<Ru
   return message;
 }
 
-function findMargin(orchestrator: OrchestratorApi, record: RunRecord): string {
-  const { name } = record.run.cluster;
-  const known = orchestrator.clusters().find(({ cluster }) => cluster.name === name);
-  if (!known) return "";
-  const { snapshot, nodes } = currentCluster(orchestrator, known);
-  const leaving = [...listDrainedNodes(snapshot, orchestrator.readClusterRecord(name)), ...listStoppingNodes(record)];
-  return describeMargin(snapshot, leaving, nodes);
-}
-
 const findPausedJob = (orchestrator: OrchestratorApi, cluster: string): string =>
   orchestrator.jobs.all().find(({ status, clusters }) => status.is === "paused" && clusters.includes(cluster))?.id ??
   "";
@@ -181,7 +172,12 @@ function view({ orchestrator, clock }: ApiContext, record: RunRecord): RunMessag
   return {
     ...shown,
     ...describeRunPower(orchestrator, { ...record.run, cluster: record.run.cluster.name, verb: record.run.plan.verb }),
-    ...(shown.pause && { pause: { ...shown.pause, margin: findMargin(orchestrator, record) } }),
+    ...(shown.pause && {
+      pause: {
+        ...shown.pause,
+        margin: describeClusterMargin(orchestrator, record.run.cluster.name, listStoppingNodes(record)),
+      },
+    }),
     undo: describeUndo(orchestrator, record.run),
     hindrances: hindrancesOf(orchestrator, record),
     next: adviseAfter(orchestrator, record.run, clock.wall()),

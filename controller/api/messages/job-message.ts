@@ -107,8 +107,8 @@ function waitingIn(orchestrator: OrchestratorApi, name: string): Occupant | null
 }
 
 function describeTurn({ job, step }: Occupant): string {
-  const paused = job.status.is === "paused" ? ` ${job.id} is paused: ${job.status.reason}.` : "";
-  return sanitize(`${describeWait(job, step)} (${job.id}).${paused}`);
+  if (job.status.is === "paused") return sanitize(`${job.id} is paused: ${job.status.reason}.`);
+  return sanitize(`${describeWait(job, step)} (${job.id}).`);
 }
 
 function stepView(orchestrator: OrchestratorApi, job: Job, step: JobStep, wallMs: number): StepView {
@@ -154,7 +154,7 @@ function describeCommand(job: Job, step: JobStep, wallMs: number): StepView {
   if (last && !(job.status.is === "ended" && job.status.how === "aborted"))
     return { state: "done", sentence: GOES_LAST, elapsedMs: NO_AGE };
   if (job.status.is === "ended" && action === "download")
-    return { state: "aborted", sentence: "The download may go on; it installs nothing.", elapsedMs: NO_AGE };
+    return { state: "aborted", sentence: "The download may continue; it installs nothing.", elapsedMs: NO_AGE };
   if (job.status.is === "ended")
     return { state: "aborted", sentence: "Its result is unknown; it was not killed.", elapsedMs: NO_AGE };
   const awaited = AWAITED[action] ?? `${argv.join(" ")} to end`;

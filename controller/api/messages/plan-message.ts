@@ -56,6 +56,9 @@ export function planView(
     warnings: [...plan.warnings, ...overridden],
     outageWarning: plan.outageWarning ?? "",
     overridden,
+    unchecked: [...plan.warnings, ...plan.notes].filter((text) => plan.unchecked?.includes(text)),
+    risks: (plan.risks ?? []).filter(({ warning }) => plan.warnings.includes(warning)),
+    without: [...plan.without],
     refused: plan.refused.map(refusalView),
     phases: plan.phases.map((phase) => ({
       ...phaseView(phase, asFound, definition),
@@ -105,6 +108,7 @@ function phaseView(phase: PlannedPhase, cluster: Cluster, definition: Definition
     remembers: phase.remembers ?? "",
     proxySteps: [...(phase.proxies?.steps ?? [])],
     turn: phase.turn ?? "",
+    isMinor: definition.actions[phase.action]?.minor === true,
   };
 }
 

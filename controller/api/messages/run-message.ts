@@ -2,9 +2,9 @@
 
 import { formatChange, formatPreview, formatSteering } from "../../../shared/advice/format-request.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
-import { formatDuration } from "../../../shared/duration-text.ts";
+import { inTwoUnits } from "../../../shared/duration-text.ts";
 import { sanitize, sanitizeLines } from "../../../shared/parsers/sanitize.ts";
-import { nameCommandPlace } from "../../../shared/text.ts";
+import { formatCount, nameCommandPlace } from "../../../shared/text.ts";
 import { leavesDown } from "../../../shared/verbs.ts";
 import type { DebtInput as DebtMessage } from "../../../shared/wire/generated/muster/controller/v1/Debt.ts";
 import type { PauseInput } from "../../../shared/wire/generated/muster/controller/v1/Pause.ts";
@@ -20,7 +20,7 @@ import { nameOwedState } from "../../cluster/plan/node-states.ts";
 import { selectRunFlags } from "../../cluster/plan/repeat-request.ts";
 import { realDeadline } from "../../cluster/run/base/deadlines.ts";
 import { freshTimers } from "../../cluster/run/base/timers.ts";
-import { type OngoingWork, ongoingWork } from "../../cluster/run/decide/ongoing-work.ts";
+import { listCountdowns, type OngoingWork, ongoingWork } from "../../cluster/run/decide/ongoing-work.ts";
 import { estimateTimeLeft, listUsualTimes } from "../../cluster/run/earlier/estimate-run.ts";
 import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { typicalDuration } from "../../cluster/run/earlier/typical-duration.ts";
@@ -122,7 +122,7 @@ function overUsual(run: Run, usual: readonly (number | null)[], wallMs: number):
   const usualMs = usual[index] ?? null;
   if (run.status.is !== "running" || beganAtMs === null || usualMs === null || usualMs <= 0) return "";
   if (wallMs - beganAtMs <= MUCH_LONGER * usualMs) return "";
-  return ` This phase has taken more than twice as long as it usually does here (${formatDuration(Math.max(1_000, Math.round(usualMs / 1_000) * 1_000))}).`;
+  return ` This phase has taken more than twice as long as it usually does here (${inTwoUnits(Math.max(1_000, Math.round(usualMs / 1_000) * 1_000))}).`;
 }
 
 /** `sentence`: of an open run, what it does or waits for. */
@@ -359,15 +359,16 @@ interface Paused extends Pick<RunRecord, "run" | "definition" | "speed"> {
 }
 
 /**
- * What continues on the hosts of a paused run, from current observations, worded the same for every screen. Empty
- * unless the run is paused.
+ * What continues on the hosts of a paused run, from current observations, worded the same for every screen. Of a run that
+ * is not paused, only what a host will end by force.
  */
 export function ongoingWorkNow(
   { run, definition, observations, speed = 1 }: Paused,
   { now, wallMs }: { readonly now: number; readonly wallMs: number },
 ): OngoingWork[] {
-  if (run.status.is !== "paused") return [];
-  return ongoingWork(run, { definition, observations, now, speed, timers: freshTimers }, wallMs);
+  if (run.status.is === "ended") return [];
+  const list = run.status.is === "paused" ? ongoingWork : listCountdowns;
+  return list(run, { definition, observations, now, speed, timers: freshTimers }, wallMs);
 }
 
 /** `muster why` lists the rest. What the host itself will end comes first. */
@@ -376,7 +377,8 @@ const MAX_SAID = 2;
 export function meanwhile(going: readonly OngoingWork[]): string {
   if (going.length === 0) return "";
   const urgent = going.toSorted((a, b) => (a.leftMs ?? Number.MAX_VALUE) - (b.leftMs ?? Number.MAX_VALUE));
-  const texts = urgent.slice(0, MAX_SAID).map(({ node, says }) => `${node}: ${says}.`);
-  const more = going.length > MAX_SAID ? ` And ${going.length - MAX_SAID} more.` : "";
-  return ` Still in progress: ${texts.join(" ")}${more}`;
+  const texts = urgent.slice(0, MAX_SAID).map(({ node, says }) => `Still in progress on ${node}: ${says}.`);
+  const more =
+    going.length > MAX_SAID ? ` Work also continues on ${formatCount(going.length - MAX_SAID, "more node")}.` : "";
+  return ` ${texts.join(" ")}${more}`;
 }

@@ -198,7 +198,7 @@ function unanswered(context: StepViewInput, node: string, evaluation: NodeEvalua
   const lasts = seconds === null ? "" : ` (unknown for ${seconds} s)`;
   const progress = seconds === null ? "unknown" : `unknown:${seconds}s`;
   return {
-    says: sanitize(`? ${movement.untold}${lasts}`),
+    says: sanitize(`${movement.untold}${lasts}`),
     lookAgeMs: wireAge(ageMs, context.observations.speed),
     progress,
   };

@@ -5,6 +5,7 @@ import { type CliContext, printResult } from "../context/cli-context.ts";
 import { currentUser } from "../context/current-user.ts";
 import { askedBy } from "../output/render-approvals.ts";
 import { sanitizeMessage } from "../output/text/sanitize-message.ts";
+import type { TextStyle } from "../output/text/style.ts";
 import { wrap } from "../output/text/wrap.ts";
 import { confirmChange } from "./confirm-change.ts";
 import { planJobOf } from "./plan-job.ts";
@@ -20,7 +21,7 @@ export async function approve(context: CliContext, name: string, flags: { readon
     const plan = await planOf(fleet, requested);
     shown = plan.id;
     // Of another plan nothing can start, and the controller has whoever waits for it ask again.
-    const about = { ...plan, summary: () => [askedBy(requested, terminal.style())] };
+    const about = { ...plan, request: (style: TextStyle) => ["", askedBy(requested, style)] };
     if (flags.yes) terminal.err(askedBy(requested, terminal.style()));
     const stop = plan.id === requested.id ? await confirmChange(context, about, flags, false) : null;
     if (stop !== null) return stop;

@@ -4,6 +4,9 @@ import { EXIT } from "../context/exit-codes.ts";
 import type { ChangeFlags } from "./change-flags.ts";
 import type { PlannedChange } from "./planned-change.ts";
 
+/** The question and its hint take this many rows below a plan. */
+const QUESTION_ROWS = 2;
+
 /** The exit code if it must not start, otherwise null. `again`: another plan was shown before. */
 export async function confirmChange(
   context: CliContext,
@@ -16,7 +19,8 @@ export async function confirmChange(
   const say = (text: string) => (flags.yes ? terminal[stream](text) : terminal.show(text, stream));
   if (plan.refusal !== null) return refused(context, plan);
   if (again) say(`${plan.changed} This is what would be done now:\n`);
-  say(plan.render("", terminal.style()));
+  const screen = plan.render("", terminal.style());
+  say(screen);
   if (flags.plan !== undefined && flags.plan !== plan.id) {
     const now = `You pinned ${plan.called(flags.plan)}; what would be done now is ${plan.called(plan.id)}.`;
     return notStarted(context, plan, "plan-changed", `${now} Nothing was executed.`);
@@ -36,12 +40,22 @@ export async function confirmChange(
       "Cannot ask for confirmation: there is no terminal. Nothing was executed; --yes skips the question.",
     );
   const style = terminal.style();
-  const summary = ["", ...plan.summary(style)];
-  say([...summary, ...(style.isWide ? [] : ["Type ? to see the reasons and the whole commands."])].join("\n"));
+  const listClosingLines = (shown: string): string[] => [
+    ...(shown.split("\n").length + QUESTION_ROWS > terminal.rows ? ["", ...plan.summary(style)] : []),
+    ...(plan.request?.(style) ?? []),
+  ];
+  const closing = [
+    ...listClosingLines(screen),
+    ...(style.isWide ? [] : ["Type ? to see the reasons and the whole commands."]),
+  ];
+  if (closing.length > 0) say(closing.join("\n"));
   const wanted = plan.confirmation.includes(" ") ? `"${plan.confirmation}"` : plan.confirmation;
   const ask = async (): Promise<string> => (await terminal.ask(`Type ${wanted} to continue: `)).trim();
   let typed = await ask();
-  for (; typed === "?"; typed = await ask()) say([plan.render("", { ...style, isWide: true }), ...summary].join("\n"));
+  for (; typed === "?"; typed = await ask()) {
+    const wide = plan.render("", { ...style, isWide: true });
+    say([wide, ...listClosingLines(wide)].join("\n"));
+  }
   if (typed === plan.confirmation) return null;
   const verdict = `Not confirmed: "${typed}" is not ${wanted}. Nothing was executed.`;
   return notStarted(context, plan, "not-confirmed", verdict);

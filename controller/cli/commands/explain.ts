@@ -14,7 +14,9 @@ export function addExplain(program: MusterCommand): void {
       const now = await latestState(fleet, run, true);
       // The choices are with whatever is paused.
       const paused = context.settings.output === "json" ? undefined : (now.pausedRun ?? now.pausedJob);
-      const shown = paused ? [now, await latestState(fleet, paused)] : [now];
+      // A cluster that only waits in a paused job has nothing to add to that job's screen.
+      const own = paused && now.state === "waiting" ? [] : [now];
+      const shown = paused ? [...own, await latestState(fleet, paused)] : own;
       const wallMs = context.terminal.clock.wall();
       return printResult(context, now.document, (style) => shown.map((one) => one.explain(wallMs, style)).join("\n\n"));
     });

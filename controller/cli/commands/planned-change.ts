@@ -22,8 +22,10 @@ export interface PlannedChange {
   called(id: string): string;
   /** `ending`: said after its id. */
   render(ending: string, style: TextStyle): string;
-  /** Shown right above the question. */
+  /** Shown above the question if the plan has scrolled away. */
   summary(style: TextStyle): readonly string[];
+  /** For an approver: who has asked for what. Always shown right above the question. */
+  request?(style: TextStyle): readonly string[];
   /** Starts exactly this plan: the controller refuses to run any other. Throws MusterError `plan-changed`. */
   start(asked: Asked): Promise<Started>;
 }

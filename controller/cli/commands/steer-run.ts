@@ -51,7 +51,7 @@ export function addRetry(program: MusterCommand): void {
     .summary("run a node's failed command once more")
     .argument("<run>", "CLUSTER.42, or the cluster; or a job such as order.7")
     .argument("<node>", "the node; for a step of a job such as order.7, its host or cluster")
-    .option("--hard-off", "for a host whose shutdown hangs: cut its power through its device")
+    .option("--hard-off", "retry a power-off that hangs by cutting the host's power through its device")
     .option("--reason <text>", "why, for --hard-off")
     .examples([
       ["muster retry bi-prod bi-04", "the node is checked first"],

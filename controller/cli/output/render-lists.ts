@@ -1,6 +1,6 @@
 /** Lists of runs, clusters, drained hosts and products. */
 import { took } from "../../../shared/duration-text.ts";
-import { omitState } from "../../../shared/text.ts";
+import { omitState, toSentence } from "../../../shared/text.ts";
 import type { ClusterInfo } from "../../../shared/wire/generated/muster/controller/v1/ClusterInfo.ts";
 import type { DrainedHost } from "../../../shared/wire/generated/muster/controller/v1/DrainedHost.ts";
 import type { ProductInfo } from "../../../shared/wire/generated/muster/controller/v1/ProductInfo.ts";
@@ -34,7 +34,8 @@ export function renderRuns(message: readonly ListedWork[], style: TextStyle): st
       work.endedMs > 0 ? took(work.endedMs - work.startedMs) : "",
       ...(isPart ? ["", ""] : [work.who, joinParts([work.reason, work.ticket])]),
     ];
-    const result = isPart && state === "done" && !style.isWide ? "" : omitState(work.state, work.sentence);
+    const result =
+      isPart && state === "done" && !style.isWide ? "" : toSentence(omitState(work.state, work.sentence), []);
     return [
       { cells, tone: toneOf(state) },
       ...(result ? [{ cells: [], line: `    ${result}`, tone: "dim" as const }] : []),

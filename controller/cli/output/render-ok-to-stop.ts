@@ -16,8 +16,12 @@ export function renderOkToStop(
   return [
     ...wrapInTone(style, ok ? "good" : "bad", ok ? "YES  " : "NO  ", `${answer} ${checked}`),
     ...reasons.flatMap(({ cluster, rule, message, passesWhen }) => [
-      `  ${cluster && `${cluster}  `}${rule}`,
-      ...wrapUnder("    ", `${message.replace(/\.$/, "")}. Passes when ${passesWhen}.`, style.width),
+      ...wrapUnder(
+        `  ${cluster && `${cluster}  `}${style.isWide ? `${rule}  ` : ""}`,
+        `${message.replace(/\.$/, "")}.`,
+        style.width,
+      ),
+      ...wrapUnder("    ", `Passes when ${passesWhen}.`, style.width),
     ]),
     ...notes.flatMap((note) => wrapUnder("  note  ", note, style.width)),
   ].join("\n");

@@ -39,7 +39,10 @@ export function renderStatus(message: Status, detailed: boolean, style: TextStyl
     ...(status.ups ? wrapUnder("UPS  ", describeUps(status.ups, status.attention), style.width) : []),
     ...(mayReassure || status.attention.length > 0 ? attention(status, style) : []),
     ...renderMuted(status.muted ?? [], style),
-    ...status.clusters.flatMap((cluster) => debtLines(cluster.debts, style, cluster.name)),
+    // What stays switched off without a run is a problem above, unless the cluster or its host is down on purpose.
+    ...status.clusters.flatMap(({ name, debts, runState }) =>
+      style.isWide || runState === "paused" ? debtLines(debts, style, name) : [],
+    ),
   ].join("\n");
 }
 
@@ -93,13 +96,12 @@ function listRoles({ bindings, quorums }: ClusterStatus): string[] {
   return [...said, ...quorums];
 }
 
-/** ".42 2/6 ~16 min left", ".42 PAUSED 3 min": short enough that the table fits into 80 columns. */
+/** "phase 2/6 ~16 min left", "PAUSED 3 min": short enough that the table fits into 80 columns. */
 function run({ run: id, runState, runPhase, runPhases, runPausedMs, runLeftMs, order: jobId }: ClusterStatus): string {
   if (id === "") return jobId === "" ? "-" : `waits, ${jobId}`;
-  const number = id.slice(id.lastIndexOf("."));
-  if (runState === "paused") return `${number} PAUSED${runPausedMs < 0 ? "" : ` ${age(runPausedMs)}`}`;
+  if (runState === "paused") return `PAUSED${runPausedMs < 0 ? "" : ` ${age(runPausedMs)}`}`;
   const left = runLeftMs < 0 ? "" : ` ~${about(runLeftMs)} left`;
-  return `${number} ${runState === "running" ? "" : `${runState} `}${runPhase}/${runPhases}${left}`;
+  return `${runState === "running" ? "phase" : runState} ${runPhase}/${runPhases}${left}`;
 }
 
 function details(cluster: ClusterStatus, style: TextStyle): string[] {

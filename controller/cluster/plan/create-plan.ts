@@ -141,6 +141,15 @@ function planProcedure(request: PlanRequest): Plan {
   const rollout = planRollout(request, snapshot);
   const soakMs = verb === "drain" ? 0 : (rollout?.soakMs ?? 0);
   const trials = listOpenTrials(request);
+  const notChecked = [
+    ...checked.unchecked,
+    ...ofBoot.unchecked,
+    ...proxied.unchecked,
+    ...warnOfUncheckedRules({ request, snapshot, boundNodes: bound.boundNodes }, nodes, allPhases),
+    ...ofLayout.unchecked,
+    ...warnOfUnknownVersions(request, rollout),
+  ];
+  const notCheckedAfterChange = describeChangeChecks(request);
   const draft = {
     cluster: cluster.name,
     product: cluster.product,
@@ -163,20 +172,21 @@ function planProcedure(request: PlanRequest): Plan {
       ...ofPassed,
       ...unchecked.warnings,
       ...planWarnings(request, nodes, phases, bound.bindings, refused, proxied.pausesPooler),
-      // Last, because a confirmation shows only the first warning.
       ...unfinished.warnings,
-      ...warnOfUncheckedRules({ request, snapshot, boundNodes: bound.boundNodes }, nodes, allPhases),
-      ...ofLayout.unchecked,
-      ...warnOfUnknownVersions(request, rollout),
+      ...notChecked,
       ...warnOfUnseenCrashes(request, rollout),
       ...warnOfUnusedOptions(request),
     ].filter((text) => !isRepetition(text)),
     outageWarning: vendorWarnings(request, phases, bound.bindings, proxied.pausesPooler)[0],
+    ...(notChecked.length + notCheckedAfterChange.length > 0 && {
+      unchecked: [...notChecked, ...notCheckedAfterChange],
+    }),
+    ...(ofOrder.risks.length > 0 && { risks: ofOrder.risks }),
     notes: [
       ...fit.notes,
       ...notes,
       ...describeRollout(rollout),
-      ...describeChangeChecks(request),
+      ...notCheckedAfterChange,
       ...choice.notes,
       ...bound.notes,
       ...unaskedNotes(request, snapshot, phases),
@@ -362,7 +372,7 @@ function mayRun(
   const may = names.filter((name) => answers.get(name)?.actions?.[action]?.ok === true).length;
   const named = new Set(names);
   const first = cluster.nodes.find((node) => named.has(node.name));
-  return `${may}/${names.length} may run ${spoken(cluster, definition, action, first)}`;
+  return `${may}/${names.length} agents can run ${spoken(cluster, definition, action, first)}`;
 }
 
 /** Describes an action's command, such as "systemctl as root". Returns the action's name if its command is unknown. */
@@ -389,5 +399,5 @@ function spoken(cluster: Cluster, definition: Definition, action: string, node: 
 
 function digests({ product, digest }: Definition, answers: readonly Answer[]): string {
   const same = answers.filter((answer) => answer.digest === digest).length;
-  return `${product}@${digest.slice(0, 6)} on ${same === answers.length && same > 0 ? "all" : `${same} of ${answers.length}`}`;
+  return `${same}/${answers.length} agents have the controller's definition (${product} ${digest.slice(0, 6)})`;
 }

@@ -163,3 +163,10 @@ export function nameOwedState(definition: Definition, what: string): string {
   const { of, state = goal } = definition.conditions[goal] ?? {};
   return of === undefined ? state : `${of} ${state}`;
 }
+
+/** The same, to follow "leaves the node": "detached", or "with LAT stopped". */
+export function describeOwedState(definition: Definition, what: string): string {
+  const goal = findOwedGoal(definition, what);
+  const isOfNode = goal && definition.conditions[goal]?.of === undefined;
+  return `${isOfNode ? "" : "with "}${nameOwedState(definition, what)}`;
+}

@@ -330,6 +330,12 @@ export interface UnitDependency {
   readonly isDeclared: boolean;
 }
 
+export interface RiskWarning {
+  /** The name of the risk in the definition or the interlock. */
+  readonly name: string;
+  readonly warning: string;
+}
+
 export interface Plan {
   /** Digest of everything that determines the work, without ages and evidence. */
   readonly id: string;
@@ -339,6 +345,10 @@ export interface Plan {
   readonly warnings: readonly string[];
   /** The entry of `warnings` that says what the procedure costs clients. */
   readonly outageWarning?: string | undefined;
+  /** The entries of `warnings` and `notes` that only say what Muster could not check. Missing if there are none. */
+  readonly unchecked?: readonly string[];
+  /** The entries of `warnings` that name a risk. Missing if there are none. */
+  readonly risks?: readonly RiskWarning[];
   readonly notes: readonly string[];
   /** The result of the roll call, for display. */
   readonly rollCall?: readonly string[];

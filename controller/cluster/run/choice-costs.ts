@@ -53,7 +53,7 @@ export function listSkipCosts(paused: Run, input: DecisionInput, node: string): 
   const ofOrder = listVerdictsBy(run, input, node).flatMap((one) => (blocksRun(run, input, one) ? one.risk.name : []));
   const asked = [...new Set([...refusals.map(({ rule }) => rule), ...guards, ...ofOrder])];
   const isCertain = guards.length > 0 || refusals.some(({ rule }) => !Object.hasOwn(definition.rules, rule));
-  const asks = `the run ${isCertain ? "pauses" : "may pause"} again first, for you to accept ${listed(asked)}`;
+  const asks = `the run ${isCertain ? "pauses" : "may pause"} again before that, and asks for ${listed(asked.map((rule) => `--override ${rule}`))}`;
   const broken = new Set(refusals.flatMap(({ isBrokenRule, message }) => (isBrokenRule ? [message] : [])));
   const leads = `if another node takes the lead, the last writes of ${node} are lost`;
   return [
@@ -67,7 +67,7 @@ export function listSkipCosts(paused: Run, input: DecisionInput, node: string): 
 
 function describeSkip(run: Run, node: string, othersFollow: boolean): string {
   const part = currentPhase(run)?.phase.plan.part;
-  const left = `${node} gets no further command or check, and ends not verified`;
+  const left = `Muster no longer touches or checks ${node}`;
   if (part === "start") return `${left}. The cluster has to run without it`;
   if (part === "roll") return `${left}. It counts as down${othersFollow ? " while the next nodes are taken down" : ""}`;
   if (isOnDeadHost(run, node)) return left;
@@ -102,7 +102,8 @@ export function listAcceptCosts(run: Run, input: DecisionInput, pause: Paused): 
   if (run.changedNodes?.[node ?? ""]?.finding?.rule === rule)
     return [{ says: `${node} runs as it is configured now, which can lose or split data`, codes: ["writes-lost"] }];
   // Muster's own rules bring their risk with them. They are about a proxy, or about the copy that starts first.
-  if (refusal?.risk) return [{ says: refusal.risk, codes: rule === PROXY_RULE ? ["clients-fail"] : OLDER_COPY_LEADS }];
+  if (refusal?.risk && rule === PROXY_RULE) return [{ says: refusal.risk, codes: ["clients-fail"] }];
+  if (refusal?.risk) return [{ says: `this ${refusal.risk}`, codes: OLDER_COPY_LEADS }];
   const part = currentPhase(run)?.phase.plan.part;
   const ofRule = Object.entries(definition.risks ?? {})
     .filter(([, { accepting, during }]) => accepting.includes(rule) && during.some((one) => one === part))

@@ -203,7 +203,7 @@ function offerRemedies(run: Run, input: DecisionInput, pause: Paused): Choice[] 
 const call = ({ cluster }: Run, support: string): Choice => ({
   does: `contact ${support}, and send them a capture`,
   command: `muster capture ${cluster.name} --to ${cluster.name}-support.yaml`,
-  follows: "changes nothing: saves what each probe prints on each node",
+  follows: "this changes nothing, and saves what each probe prints on each node",
 });
 
 const goOn = (run: Run, passesWhen?: string): Choice => ({
@@ -228,7 +228,7 @@ function accept(run: Run, input: DecisionInput, pause: Paused, override: string)
           ? "accept that, and continue"
           : "continue anyway, for the rest of the run",
     ...askFor({ do: "resume", target: run.id, overrides: [override] }),
-    follows: `${follows}; recorded with your name`,
+    follows: `${follows}. This is recorded with your name`,
     risks,
   };
 }
@@ -236,7 +236,7 @@ function accept(run: Run, input: DecisionInput, pause: Paused, override: string)
 const remedy = (run: Run, option: string, how: string, which: string): Choice => ({
   does: `${how} the blocking work that ${which}, one item at a time`,
   ...askFor({ do: "resume", target: run.id, overrides: [`${option}=${how}`] }),
-  follows: "each item is logged first; its work is lost",
+  follows: "that work is lost. Muster logs each item first",
   risks: ["work-interrupted"],
 });
 
@@ -268,7 +268,7 @@ function offerSkip(run: Run, input: DecisionInput, node: string): Choice[] {
   if (costs === null) return [];
   return [
     {
-      does: `continue without ${node}, with a reason`,
+      does: `continue without ${node}`,
       ...askFor({ do: "skip", target: run.id, node }),
       ...joinCosts(run, costs),
     },
@@ -294,15 +294,15 @@ const hostIsDead = (host: string): Choice => ({
 
 function abort(run: Run, pause: Paused): Choice {
   const begun = begunOn(run);
-  const goesOn = begun.length === 0 ? "" : `, and what was started on ${listed(begun)} continues there`;
+  const goesOn = begun.length === 0 ? "" : `. What was started on ${listed(begun)} continues there`;
   const hasCause = isCausedBy(pause, "node", "cluster") || skippedIn(run).length > 0;
   const next = hasCause
-    ? "First remove the cause, then run the command that the abort suggests"
+    ? "Remove the cause before you run the command that the abort suggests"
     : "The abort suggests what to run next";
   return {
     does: "end the run here",
     ...askFor({ do: "abort", target: run.id }),
-    follows: `running commands finish, the lock is released, nothing is undone${goesOn}. ${next}`,
+    follows: `running commands finish, and nothing is undone${goesOn}. ${next}`,
   };
 }
 
@@ -328,7 +328,7 @@ function acceptRoles(run: Run): Choice {
     .filter((nodes) => nodes.length > 0);
   const seen = run.seenInstead;
   const remembers = run.phases.some((phase) => phase.plan.remembers === seen?.binding && phase.state !== "done");
-  const now = [seen?.node ?? "", seen?.detail ?? ""].filter((part) => part !== "").join(", ");
+  const now = `${seen?.node ?? ""}${seen?.detail ? ` (${seen.detail})` : ""}`;
   const planned = run.bound[seen?.binding ?? ""];
   const hasOtherData = planned && seen && differs({ ...planned, node: seen.node }, seen);
   return {
@@ -336,8 +336,8 @@ function acceptRoles(run: Run): Choice {
     does: `continue with the current roles${isRolling(run.plan) ? "" : `: ${ahead.map(listed).join(", then ")}`}`,
     ...askFor({ do: "resume", target: run.id, overrides: ["roles-changed"] }),
     follows: remembers
-      ? `${now} is then remembered for the next start`
-      : `${now} is then taken for ${seen?.binding ?? "it"}`,
+      ? `Muster then remembers ${now} for the next start`
+      : `${now} then counts as the ${seen?.binding ?? "leader"}`,
   };
 }
 

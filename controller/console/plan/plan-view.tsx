@@ -10,7 +10,6 @@ import {
   listTurns,
   nameWithoutNode,
   SOAK_ACTION,
-  splitWarnings,
   type Turn,
 } from "../../../shared/plan-text.ts";
 import { formatArgv, formatCount } from "../../../shared/text.ts";
@@ -134,9 +133,9 @@ function PlannedSteps({ steps }: Pick<OrderPlan, "steps">) {
 
 /** The top of a plan: how long it takes, what users will lose, and which agents answered. */
 function PlanSummary({ plan, hasEstimate }: { readonly plan: Plan; readonly hasEstimate: boolean }) {
-  const { title, nodes, usual, warnings, rollCall, notes, bindings, madeMs } = plan;
+  const { title, nodes, usual, warnings, unchecked, rollCall, notes, bindings, madeMs } = plan;
   const hosts = new Set(nodes.map(({ host }) => host)).size;
-  const { shown, unchecked } = splitWarnings(warnings);
+  const shown = warnings.filter((text) => !unchecked.includes(text));
   const usually =
     usual && !isTelling(plan.estimate)
       ? `Earlier runs took ${between(usual.lowMs, usual.highMs)}, and the last one took ${took(usual.lastMs)}.`

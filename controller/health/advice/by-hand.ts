@@ -79,7 +79,7 @@ export function offerSilentHosts(now: ClusterNow, doubt?: string): NextStep | un
   const hosts = listNames([...new Set(silent.map(({ host }) => host))]);
   return {
     command: "muster hosts",
-    says: `First bring back the silent agent on ${hosts}. Muster advises no start without ${listNames(nodes)}: ${need}. For a host that is lost for good, see muster docs guides/missing-host`,
+    says: `First bring back the silent agent on ${hosts}. Muster advises against a start without ${listNames(nodes)}, because ${need}. For a host that is lost for good, see muster docs guides/missing-host`,
     needs: "repair",
   };
 }
@@ -111,7 +111,7 @@ function explainAiling(now: ClusterNow, rules: readonly string[]): NextStep | un
   const [runs, it] = ailing.length === 1 ? ["runs but is", "it"] : ["run but are", "them"];
   return {
     command: `muster nodes ${now.cluster.name}`,
-    says: `${listNames(ailing)} ${runs} not up, and no start changes that. Repair ${it} by hand`,
+    says: `${listNames(ailing)} ${runs} not healthy, and a start would not change that. Repair ${it} by hand`,
     needs: "repair",
   };
 }

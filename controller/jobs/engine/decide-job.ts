@@ -56,7 +56,7 @@ export function decideJob(
   const isFinished = (): boolean => listInState(job, "done").length === job.steps.length;
   if (status.is === "paused" && !(status.rule === INTERRUPTED_RULE && isFinished())) {
     const rest = open && ` Still running: ${open}.`;
-    return { sentence: `Paused: ${status.reason}. No further cluster is touched.${rest}`, effects: [] };
+    return { sentence: `Paused: ${status.reason}. Nothing new is started.${rest}`, effects: [] };
   }
   const policy = selectPolicy(kinds, job);
   const ahead = listInState(job, "ahead");

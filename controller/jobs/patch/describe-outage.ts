@@ -43,12 +43,12 @@ function warnOfOutage(
 ): string[] {
   const atOnce = Math.min(options.parallel ?? Infinity, countWidest(groupByWave(steps, "patch")));
   const pace = atOnce > 1 ? `up to ${atOnce} at once` : "one after the other";
-  const outage = `OUTAGE: this patch ${isHalfBooted ? "continues that of" : "will stop"} ${cluster.name}. It will serve nothing until all its hosts are patched, ${pace}.`;
-  const untried = "in an outage, every host is patched before any start is tried.";
+  const outage = `OUTAGE: this patch ${isHalfBooted ? "continues the outage of" : "will stop"} ${cluster.name}. It will serve nothing until all its hosts are patched, ${pace}.`;
+  const untried = "no node starts before all hosts are patched.";
   const first = steps.find(({ triesOneFirst }) => triesOneFirst)?.host;
-  if (first) return [outage, `${first} goes first, alone. That tries only its commands: ${untried}`];
+  if (first) return [outage, `${first} goes first to try the commands, but ${untried}`];
   const { canary, soakMs } = resolveRollout(cluster, options);
-  return canary || soakMs > 0 ? [outage, `NO CANARY and no soak for ${cluster.name}: ${untried}`] : [outage];
+  return canary || soakMs > 0 ? [outage, `${cluster.name} gets NO CANARY and no soak, because ${untried}`] : [outage];
 }
 
 /** Says whether a reboot may start the cluster's nodes. Empty if no host reboots. */
@@ -56,7 +56,7 @@ export function describeHolds(one: PatchedCluster): string[] {
   const { cluster, unheld } = one;
   if (!unheld) return [];
   if (isHeld(one))
-    return [`A reboot starts no node of ${cluster.name}: any unit is held until Muster starts the node.`];
+    return [`A reboot starts no node of ${cluster.name}, because Muster holds their units until it starts them.`];
   const where = one.mode === "roll" ? " on some hosts" : "";
   return [`Nodes of ${cluster.name} may start at boot${where}. ${describeBlockers(unheld)}.`];
 }

@@ -10,7 +10,7 @@ const listHardOffChoices = (job: Job, { rule, step }: JobPause): Choice[] =>
     .filter(isPower)
     .filter((one) => mayCutPower(job, one) && (rule === "still-on" || step === one.index))
     .map(({ host }) => ({
-      does: `cut the power of ${host}`,
+      does: `retry the power-off of ${host} by cutting its power`,
       ...askFor({ do: "hard-off", target: job.id, node: host }),
       follows: "its nodes were seen stopped, but whatever its disks have not written yet is lost",
     }));

@@ -147,7 +147,7 @@ async function planHolds(
  */
 function describeHold(plan: Plan, blockers: ReadonlyMap<string, string> | undefined, options: PlanOptions): Plan {
   if (!blockers) return plan;
-  const held = `A boot starts no node of ${plan.cluster}: any unit is held until Muster starts the node.`;
+  const held = `A boot starts no node of ${plan.cluster}, because Muster holds their units until it starts them.`;
   if (blockers.size === 0) return { ...plan, notes: [...plan.notes, held] };
   const message = `Muster cannot keep ${plan.cluster} from starting at boot. ${describeBlockers(blockers)}`;
   if (options.withinMs !== undefined) return { ...plan, warnings: [...plan.warnings, `${message}.`] };

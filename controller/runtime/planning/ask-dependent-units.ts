@@ -78,7 +78,10 @@ export async function addDependentUnits(
     ([why, same]) =>
       `Not checked: which other nodes systemd stops on ${shortList(same.map(({ host }) => host))}: ${why}`,
   );
-  const warned = { ...plan, warnings: [...plan.warnings, ...unchecked] };
+  const warned =
+    unchecked.length === 0
+      ? plan
+      : { ...plan, warnings: [...plan.warnings, ...unchecked], unchecked: [...(plan.unchecked ?? []), ...unchecked] };
   if (found.length === 0) return warned;
   return isOfJob ? { ...warned, unitDependencies: found } : refuseDependentUnits(warned, found, options.overrides);
 }

@@ -110,7 +110,7 @@ export function refuseUnreadClusters(clusters: ClusterRegistry, overrides: reado
     message: `${cluster} may have nodes on these hosts, and its ${message}`,
     passesWhen: `that is corrected (${command})`,
     override: `cluster-unread:${cluster}`,
-    risk: "its nodes on these hosts go down unchecked",
+    risk: "takes its nodes on these hosts down unchecked",
   }));
   return applyOverrides(refusals, overrides).refused;
 }
@@ -120,5 +120,5 @@ export const refuseStopped = (name: string): Refusal => ({
   message: `${name} is stopped, and a node that starts at boot would come up alone`,
   passesWhen: `it was started (${formatVerb("start", name)}), or with --reboot never`,
   override: `cluster-stopped:${name}`,
-  risk: "only if none of its services starts at boot: an older copy could take the lead",
+  risk: "lets an older copy take the lead if one of its services starts at boot",
 });

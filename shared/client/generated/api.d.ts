@@ -923,6 +923,12 @@ export interface Plan {
     mode: string;
     /** The one of `warnings` that says what the procedure costs clients. Empty if there is none. */
     outageWarning: string;
+    /** Those of `warnings` and `notes` that only say what Muster could not check. */
+    unchecked: string[];
+    /** The nodes that the request leaves out. */
+    without: string[];
+    /** Those of `warnings` that name a risk. */
+    risks: RiskWarning[];
     /** If it is refused: what leads on instead. */
     next: NextStep[];
     /** Absent if a person sets the pace, and in the plans of a patch, which has one as a whole. */
@@ -1037,6 +1043,8 @@ export interface PlannedPhase {
     turn: string;
     /** Of a parallel task: at most so many nodes run it at once. 0: no limit. */
     atOnce: number;
+    /** Its action is housekeeping, such as `systemctl reset-failed`. A short plan gives it no row. */
+    isMinor: boolean;
 }
 export interface PlannedShortcut {
     cluster: string;
@@ -1143,6 +1151,11 @@ export interface RelatedCluster {
 export interface RemoveClusterResponse {
     name: string;
     warnings: string[];
+}
+/** `name`: of the risk in the product's definition, or one of Muster's own, such as "ahead-of-order". */
+export interface RiskWarning {
+    name: string;
+    warning: string;
 }
 export interface RolesChanged {
     /** E.g. "Leader". */

@@ -44,6 +44,8 @@ export const actionSchema = z
     takesAtLeast: durationSchema.optional(),
     /** Names its phase where it runs as a `before` or an `after`. Default: its own name. */
     title: z.string().max(100).optional(),
+    /** Housekeeping before another action, which no client notices: a short plan names it once, and gives it no row. */
+    minor: z.boolean().optional(),
     /** Never on two nodes at once: before a parallel phase, nodes that need it are handled one by one, each with the phase's own action. */
     alone: z.boolean().default(false),
     /** For an action without a goal that the procedure is safe without: if it cannot run or fails, the run says so and continues. */

@@ -110,6 +110,8 @@ export const noteSchema = z.strictObject({
   unless: z.string().optional(),
   /** From the first node that knows it, not from each: for statements about the whole cluster. */
   once: z.boolean().default(false),
+  /** It says what a boot would start. A patch or a power-off leaves it out, because those check the boot and say what they do about it. */
+  aboutBoot: z.boolean().optional(),
   /** CEL over the node's values, yielding a list of texts; each is prefixed with the node's name. Unknown ones are left out. */
   says: expression,
 });

@@ -425,7 +425,7 @@ conditions:
 
   # The last member of an upgrade has no successor: it just stops, and the others elect.
   handed-over:
-    says: a secondary, unless multi-primary or no other member can take over
+    says: no longer the single primary, unless no other member can take over
     state: no longer primary
     all:
       - that: '@own.single == 0 || @me.role != "PRIMARY" || size(@oldest) == 0'
@@ -560,7 +560,7 @@ rules:
     recheck: true
     overridable: false
     says: '"has transactions that the running group lacks: " + @extra'
-    passesWhen: you have saved them (mysqlbinlog --include-gtids) and given it a new copy, or it is left out
+    passesWhen: you have saved those transactions (mysqlbinlog --include-gtids) and given the member a new copy, or it is left out
   # The group has given the GTIDs of that member's last writes to new ones, so MySQL would let it join with different rows.
   missed-bootstrap:
     verbs: [start, restart, roll]

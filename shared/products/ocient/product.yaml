@@ -136,7 +136,7 @@ options:
   askBefore:
     type: duration
     default: 5m
-    why: "how long before systemd would kill a quiescing node the run pauses and asks you (not documented by the vendor)"
+    why: "the run pauses and asks you when systemd would kill a quiescing node within this time (not documented by the vendor)"
   onHeld:
     type: choice
     of: [wait, cancel, kill]
@@ -322,6 +322,7 @@ actions:
     title: reset the failed unit
     run: ["{systemctl}", reset-failed, "{rolehostdUnit}"]
     goal: not-failed
+    minor: true
     expected: 1m
     source: "start limit [inferred]"
   # If the unit has Restart=, systemd would restart a killed daemon; after a requested stop it stays down.

@@ -663,7 +663,7 @@ conditions:
       # These two may take hours. The run's summary names them as still pending.
       - that: "@noStream || postgres.delayed || @limits.all(l, !(l.control in control) || double(control[l.control]) <= l.set)"
         says: '"ready for the lower limits"'
-        else: '"it has not replayed the lower limits yet"'
+        else: '"it has not yet replayed the lowered settings, such as max_connections"'
 
 # Patroni starts a crashed PostgreSQL again, and the unit shows nothing of that.
 # After a backend's crash the postmaster stays, and starts all its children again.

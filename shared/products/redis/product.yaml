@@ -1144,6 +1144,7 @@ notes:
   starts-at-boot:
     verbs: [stop]
     on: { roles: [server], isNot: leader }
+    aboutBoot: true
     says: >-
       boot.UnitFileState != "enabled" ? [] :
       ["starts at boot: if it is up long before the master, Sentinel may promote it without the last writes. Before a reboot: systemctl disable " + option.unit]

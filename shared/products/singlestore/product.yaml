@@ -1541,6 +1541,7 @@ notes:
   autostart:
     verbs: [stop, restart]
     unless: holdAutostart
+    aboutBoot: true
     says: >-
       unit.UnitFileState == "enabled"
       ? ["is on a host whose " + option.autostartUnit + " would start it at boot, out of order. --hold-autostart disables that unit until the next start"] : []

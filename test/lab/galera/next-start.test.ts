@@ -65,7 +65,9 @@ test("the plan names a backup lock and a long transaction, and the roll waits fo
     );
     const readPid = () => runShell("gal-1", "systemctl show mariadb -p MainPID");
     const before = await readPid();
-    expect(await runMuster("roll shop --nodes gal-1 --yes --detach", DETACHED)).toContain("The stop waits up to 30m");
+    expect(await runMuster("roll shop --nodes gal-1 --yes --detach", DETACHED)).toContain(
+      "The stop waits for that for up to 30m",
+    );
     await until("the run waits", LONG.deadlineMs, async () =>
       (await runMuster("why shop")).includes("Before the stop: gal-1 is Donor"),
     );

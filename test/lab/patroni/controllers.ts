@@ -103,7 +103,7 @@ export async function loseEachHost(group: readonly string[], expectHistory: (hos
     await hosts.crash(lost);
     await expect.poll(() => runMuster(survivor, "status --check", 1), SOON).toContain(`Controller ${lost}:`);
     await expectHistory(survivor);
-    expect(await runMuster(survivor, `ok-to-stop ${other}`, 3)).toContain("muster-majority");
+    expect(await runMuster(survivor, `ok-to-stop ${other} -o json`, 3)).toContain("muster-majority");
     await hosts.start(lost);
     if (lost !== ADMIN) await runShell(lost, "systemctl start --no-block etcd patroni");
     await awaitHealthy(survivor);

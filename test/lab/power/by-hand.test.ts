@@ -46,7 +46,7 @@ test("with a wrong BMC password no host is called off, and the start is refused"
   await writeSecret(hosts, BMC_PASSWORD_FILE, "wrong");
   const stop = await runJob(0, "stop pg-prod pg-store --power-off");
   expect(await checkAccount(stop)).toEqual(forAllMembers("unconfirmed"));
-  expect(await expectExit(hosts, 3, "start --all --power-on --yes")).toContain("cannot-power-on");
+  expect(await expectExit(hosts, 3, "start --all --power-on --yes -o wide")).toContain("cannot-power-on");
   expect(await listHostsOff(hosts)).toEqual(MEMBERS);
 
   await writeSecret(hosts, BMC_PASSWORD_FILE, BMC_LOGIN.password);

@@ -54,7 +54,7 @@ test("a killed master that starts again wipes its replicas; Muster starts from a
   await runShell("red-1", "systemctl daemon-reload");
   await killMaster();
   await runShell("red-1", `rm ${dropIn}; systemctl daemon-reload`);
-  expect(await runMuster("start sessions --yes", REFUSED)).toContain("replicas-run");
+  expect(await runMuster("start sessions --yes -o wide", REFUSED)).toContain("replicas-run");
   await runMuster("stop sessions --yes");
   await runMuster("start sessions --yes");
   expect(await countLost()).toBe(0);

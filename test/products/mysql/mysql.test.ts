@@ -220,6 +220,6 @@ test("the plan names a clone, a schema change and a long transaction", async () 
   hosts.member("n2").work = { backups: [{ id: 7, what: "a clone" }], running };
   const { refused, warnings } = await fleet.plan("roll");
   expect(refused).toEqual([]);
-  expect(warnings.join("\n")).toContain("n2 runs a clone (connection 7). The stop waits up to 30m");
+  expect(warnings.join("\n")).toContain("n2 runs a clone (connection 7). The stop waits for that for up to 30m");
   expect(warnings.join("\n")).toMatch(/a schema change of .+ \(connection 8\), a transaction of .+ \(connection 9\)/);
 });

@@ -12,7 +12,7 @@ test("such a leaf is seen stopped, its start is refused for the disk, and the ot
   await site.pass(40_000);
   const { nodes } = JSON.parse(await site.exits(0, "nodes db -o json"));
   expect(nodes.find(({ node }: { node: string }) => node === "l1")).toMatchObject({ state: "stopped" });
-  expect(await site.exits(3, "host return l1 --yes")).toMatch(/id-missing .*data\s+folder\s+is\s+missing/s);
+  expect(await site.exits(3, "host return l1 --yes -o wide")).toMatch(/id-missing .*data\s+folder\s+is\s+missing/s);
   for (const verb of ["stop", "start"])
     await site.carryOut(
       `${verb} db --without l1 --override not-online --override redundancy-needed --override balance-needed`,

@@ -48,8 +48,8 @@ test.each<[Product, string, string]>([
 });
 
 test.each<[Product, string, string, RegExp]>([
-  ["atscale", "e2:off e1:falls", "muster hosts", /no start without e2: e2 may have the newest data/],
-  ["singlestore", "m1:falls l1:off", "muster hosts", /no start without l1: .*can lose/],
+  ["atscale", "e2:off e1:falls", "muster hosts", /against a start without e2, because e2 may have the newest data/],
+  ["singlestore", "m1:falls l1:off", "muster hosts", /against a start without l1, because .*can lose/],
   ["singlestore", "l1:off m1:falls", "muster nodes db", /passes when the option redundancy is 2/],
   ["singlestore", "m1:off l2:falls", "muster hosts", /no other node comes online without m1/],
   ["ocient", "f1:off s1:falls", "muster nodes db", /needs every Foundation node.*muster plan start db --without f1\)$/],

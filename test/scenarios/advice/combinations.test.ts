@@ -246,7 +246,7 @@ test("the return of an aggregator that runs is refused while the master is down"
   await site.carryOut("host drain c1");
   await site.carryOut("start db --override host-drained");
   await site.cutPower(["m1"], 60_000);
-  expect(await site.exits(3, "host return c1 --yes")).toContain("no node can come online without m1");
+  expect(await site.exits(3, "host return c1 --yes")).toContain("No node can come online without m1");
 });
 
 test("autostart starts Ocient's nodes without a Foundation node that had run on its drained host", async () => {

@@ -25,7 +25,7 @@ test("no aggregator returns while the host of the master is silent", async () =>
   await site.carryOut("host drain c1");
   site.stage.hosts.get("m1")?.switchOff();
   await site.pass(120_000);
-  expect(await site.exits(3, "host return c1 --yes")).toContain("no node can come online without m1");
+  expect(await site.exits(3, "host return c1 --yes")).toContain("No node can come online without m1");
 });
 
 test("the start of AtScale's node is advised before the return of its host", async () => {
@@ -87,7 +87,7 @@ test("a host does not return to a stopped cluster in which only a drained node h
   await site.carryOut("host drain f1");
   Object.assign((site.stage.world as OcientHosts).world.hosts.f1?.units.rolehostd ?? {}, { enabled: true });
   await site.cutPower(undefined, 60_000);
-  expect(await site.exits(3, "host return a2 --yes --detach")).toContain("cluster-down");
+  expect(await site.exits(3, "host return a2 --yes --detach -o wide")).toContain("cluster-down");
 });
 
 test.for([
@@ -248,7 +248,7 @@ test("the resume of a patch counts a host as down that another patch has left dr
     await site.exits(0, `abort ${order}`).then(site.settle);
   }
   await site.carryOut("start db --override host-drained");
-  expect(await site.exits(3, "resume order.2 --dry-run")).toContain("master-with-leaf");
+  expect(await site.exits(3, "resume order.2 --dry-run -o wide")).toContain("master-with-leaf");
 });
 
 test("an outage that has taken back a person's drained host begins there, and advises its return", async () => {

@@ -40,7 +40,9 @@ test("after a crash, no copy is chosen without the undeclared one, although the 
   await site.pass(60_000);
   await site.cutPower(["e1", "e2", "e3"]);
   await site.pass(60_000);
-  expect(await site.exits(3, "start db --yes")).toMatch(/undeclared-node +e3 was a member until the cluster went down/);
+  expect(await site.exits(3, "start db --yes -o wide")).toMatch(
+    /undeclared-node +e3 was a member until the cluster went down/,
+  );
   await site.apply(whole);
   await site.carryOut("start db");
   await site.exits(0, "status --check");

@@ -22,7 +22,7 @@ test.for(["after a stop", "after a power cut", "before a power cut"])("the file 
   await (when.endsWith("stop") ? site.carryOut("stop db") : site.cutPower());
   await site.apply(lacking);
   await site.pass(20_000);
-  expect(await site.exits(3, "start db --yes")).toMatch(/undeclared-node +\S+ may still be a member/);
+  expect(await site.exits(3, "start db --yes -o wide")).toMatch(/undeclared-node +\S+ may still be a member/);
   await site.exits(0, "plan stop db");
   await site.apply(whole);
   await site.carryOut("start db");
@@ -68,12 +68,10 @@ test("autostart leaves the master down", async () => {
 test.for(["start", "restart"])("a %s without a leaf names the risk, unless the leaf is detached", async (verb) => {
   const { site } = await openSite();
   await site.carryOut("stop db");
-  expect(await site.exits(0, `plan ${verb} db --without l1 -o wide`)).toContain(
-    "Risk of failover: in a start without l1",
-  );
+  expect(await site.exits(0, `plan ${verb} db --without l1 -o wide`)).toContain("Risk: in a start without l1");
   for (const line of ["start db", "host drain l1"]) await site.carryOut(line);
   await site.cutPower();
-  expect(await site.exits(0, `plan ${verb} db --without l1 -o wide`)).not.toContain("Risk of failover");
+  expect(await site.exits(0, `plan ${verb} db --without l1 -o wide`)).not.toContain("Risk: in a start without l1");
 });
 
 test("a start that has waited in vain for a left-out leaf is not resumed without it", async () => {
@@ -121,7 +119,9 @@ test("the status of an unfinished undo says that the partitions must be balanced
 test.for(["l1", "l1,m1"])("the undo on %s of an unbalanced cluster is refused before any restart", async (nodes) => {
   const { site, unbalance } = await openChangedSite(nodes);
   unbalance();
-  expect(await site.exits(3, "plan roll db --undo db.1")).toMatch(/partitions-balanced .*REBALANCE PARTITIONS/);
+  expect(await site.exits(3, "plan roll db --undo db.1")).toMatch(
+    /REBALANCE PARTITIONS.*\n.*--override partitions-balanced/,
+  );
   await site.carryOut("roll db --undo db.1 --override partitions-balanced");
   expect([...site.tasks.changes]).toEqual([]);
 });

@@ -106,7 +106,9 @@ test.for(["a stop", "a power cut"])("after %s, a file without the last leader st
   await (end === "a stop" ? site.carryOut("stop db") : site.cutPower());
   await site.apply(text.replace(/^ +e1: .*\n/m, ""));
   await site.pass(20_000);
-  expect(await site.exits(3, "start db --yes")).toMatch(/leader-left-out +e1 was leader and is not a declared node/);
+  expect(await site.exits(3, "start db --yes -o wide")).toMatch(
+    /leader-left-out +e1 was leader and is not a declared node/,
+  );
   await site.exits(0, "plan start db --leader e2");
   await site.apply(text);
   await site.carryOut("start db");
@@ -118,7 +120,7 @@ test.for(["start", "restart"])("a %s of Ocient cannot pass a gate by leaving out
   const site = await openHistorySite({ product: "ocient" });
   if (verb === "start") await site.carryOut("stop db");
   expect(await site.exits(3, `plan ${verb} db --without f1,f2`)).toContain(
-    "the plan needs every Foundation node ready",
+    "The plan needs every Foundation node ready",
   );
 });
 

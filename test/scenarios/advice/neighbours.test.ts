@@ -170,7 +170,7 @@ test("a host is not patched for one cluster while it runs a member that the file
   await site.muster("plan stop oc");
   await site.pass(40_000);
   const patch = "plan patch keys --hosts l1 --reboot never";
-  expect(await site.exits(3, patch)).toContain("an undeclared member of oc may run on l1");
+  expect(await site.exits(3, patch)).toContain("An undeclared member of oc may run on l1");
   await site.exits(0, `${patch} --override undeclared-node`);
 });
 
@@ -180,7 +180,7 @@ test("nor does a roll reboot such a host", async () => {
   await site.apply(writeCluster("wh", "singlestore", { ...nodes, dropped: { roles: ["leaf"], host: "f1" } }));
   await site.apply(writeCluster("wh", "singlestore", nodes));
   const refusal = await site.exits(3, "plan roll oc --nodes f1 --with reboot");
-  expect(refusal).toContain("an undeclared member of wh may run on f1");
+  expect(refusal).toContain("An undeclared member of wh may run on f1");
 });
 
 test("a cluster without a leader has a way on while one that it needs has a drained host", async () => {
@@ -306,7 +306,7 @@ test("the advice knows that an undo by a patch would need a neighbour's outage",
   const listRules = (verb: "patch" | "roll") =>
     evaluateRequest(now, { verb, clusters: ["keys"], options }, 0).map(({ rule }) => rule);
   expect([listRules("patch"), listRules("roll")]).toEqual([["cannot-roll"], []]);
-  expect(await site.exits(3, "patch keys --undo order.1 --yes")).toContain("cannot-roll");
+  expect(await site.exits(3, "patch keys --undo order.1 --yes -o wide")).toContain("cannot-roll");
 });
 
 test("no outage of a cluster that reads from it is advised for a failed tool, which runs again only if a person resumes it", async () => {
@@ -317,7 +317,7 @@ test("no outage of a cluster that reads from it is advised for a failed tool, wh
   await site.carryOut("stop keys --override needed-by");
   await site.pass(30_000);
   expect(readAdvice((await site.muster("status keys")).out)).toContain("--accept");
-  expect(await site.exits(3, "resume keys.1 --yes")).toMatch(/needed-by +db/);
+  expect(await site.exits(3, "resume keys.1 --yes -o wide")).toMatch(/needed-by +db/);
   await site.carryOut("stop db");
   await site.pass(30_000);
   expect(readAdvice((await site.muster("status keys")).out)).toContain("--accept");
@@ -333,7 +333,7 @@ test("a needed cluster is not stopped under a member that its reader's file lack
   await site.carryOut("stop wh");
   await site.apply(whole.replace(/^ +l2: .*\n/m, ""));
   for (const line of ["stop keys", "stop wh keys", "restart keys"])
-    expect(await site.exits(3, `plan ${line}`)).toMatch(/needed-by +wh reads from keys, and may still run on /);
+    expect(await site.exits(3, `plan ${line} -o wide`)).toMatch(/needed-by +wh reads from keys, and may still run on /);
   await site.exits(0, "plan stop keys --override needed-by:wh");
   expect(await site.exits(0, "plan stop wh keys --within 10m")).not.toContain("needed-by");
   await site.apply(whole);

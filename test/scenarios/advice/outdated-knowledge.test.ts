@@ -48,7 +48,7 @@ test("a drained leaf that a stop has found running no longer counts as detached"
   site.simulation.hosts.fault("l1:autostart-race");
   await site.pass(120_000);
   await site.carryOut("stop db --override balance-needed");
-  expect(await site.exits(0, "plan start db --without l1 -o wide")).toContain("Risk of failover");
+  expect(await site.exits(0, "plan start db --without l1 -o wide")).toContain("Risk: in a start without l1");
 });
 
 test("a second outage keeps the alarm for a cluster that the first has left down", async () => {
@@ -167,7 +167,9 @@ test.for([true, false])(
     site.simulation.hosts.fault("l1:autostart-race");
     await site.pass(120_000);
     await site.cutPower();
-    expect((await site.exits(0, "plan start db --without l1 -o wide")).includes("Risk of failover")).toBe(hasAttached);
+    expect((await site.exits(0, "plan start db --without l1 -o wide")).includes("Risk: in a start without l1")).toBe(
+      hasAttached,
+    );
     expect(readAdvice((await site.muster("status")).out) === "start db --without l1").toBe(!hasAttached);
   },
 );

@@ -20,7 +20,9 @@ test("a roll whose task has failed on the second leaf continues there, in one ru
   const site = await openHistorySite({ product: "singlestore" });
   site.failTask(2);
   await site.carryOut("roll db --while-down change --reason CHG-7");
-  expect(await site.exits(0, "why db")).toMatch(/PAUSED.*\n3 of 4 nodes are seen up\. Leaves: cannot lose another\./);
+  expect(await site.exits(0, "why db")).toMatch(
+    /PAUSED.*\n3 of 4 nodes are seen up\. The cluster cannot lose another node \(Leaves\)/s,
+  );
   const screen = await abortAll(site);
   expect(screen).toMatch(
     /Aborted: the task change failed on l2: exited 1\nNodes +l1 up; l2 stopped; c1, m1 not touched\n/,

@@ -55,7 +55,7 @@ test("a manual start goes on if a node that was only partly up has ended", async
   await site.pass(10_000);
   await site.exits(0, "abort db");
   await site.settle();
-  expect(await site.begin("start db --manual --override stray-process")).toContain("c1 partial");
+  expect(await site.begin("start db --manual --override stray-process")).toContain("c1 is only partly up");
   await site.pass(70_000);
   const { out } = await site.muster("why db");
   expect(out).not.toContain("out of turn");
@@ -282,7 +282,7 @@ test("a roll starts no aggregator while the leaves of an aborted stop are still 
   await site.begin("stop db");
   await site.until(() => site.commands().includes("l4 stop-node"));
   await site.exits(0, "abort db").then(site.settle);
-  expect(await site.exits(3, "plan roll db")).toContain("cluster-down");
+  expect(await site.exits(3, "plan roll db -o wide")).toContain("cluster-down");
 });
 
 test("the reboot of another host does not start that node, and a person is called", async () => {

@@ -72,7 +72,7 @@ test("a change that began on stopped nodes can be closed in a cluster that is to
 
 test("a roll does not start a SQL node before the administrator that it needs", async () => {
   const site = await openSmallOcient("a1", "a2", "s1");
-  expect(await site.exits(3, "plan roll db --nodes a1,a2,s1")).toContain("administrators-ready");
+  expect(await site.exits(3, "plan roll db --nodes a1,a2,s1 -o wide")).toContain("administrators-ready");
 });
 
 test("an outage that leaves out a stopped replica can be resumed after its stop", async () => {

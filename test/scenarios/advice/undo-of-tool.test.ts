@@ -31,7 +31,7 @@ test("it does not run beside a half changed node that is left out", async () => 
   site.failTask(3);
   await site.carryOut("restart db --while-down change --no-canary");
   await site.exits(0, "abort db.2").then(site.settle);
-  expect(await site.exits(3, "plan restart db --undo db.1 --without a2")).toContain("the undo of upgrade may start a2");
+  expect(await site.exits(3, "plan restart db --undo db.1 --without a2")).toContain("The undo of upgrade may start a2");
 });
 
 test("its plan says that nothing is undone if the node that ran the tool is left out", async () => {
@@ -51,6 +51,6 @@ test("a tool that is interrupted during a person's pause is named beside the cho
   await site.exits(0, "pause db");
   await site.cutPower();
   expect((await site.muster("why db")).out.replaceAll(/\s+/g, " ")).toMatch(
-    /1 finish the change by .*\(the task upgrade was not seen to succeed on a\./,
+    /1 finish the change by .*The task upgrade was not seen to succeed on a\./,
   );
 });

@@ -18,7 +18,7 @@ async function openSiteWithoutAnswer() {
 
 test("a stop is refused until the list has arrived, and then stops them", async () => {
   const site = await openSiteWithoutAnswer();
-  expect(await site.exits(3, "stop db --yes")).toMatch(/unseen +unknown whether a data pipeline runs/);
+  expect(await site.exits(3, "stop db --yes -o wide")).toMatch(/unseen +unknown whether a data pipeline runs/);
   expect(site.commands()).toEqual([]);
   site.letAnswer();
   await site.pass(200_000);

@@ -61,7 +61,7 @@ test("a drained host counts as down although its node runs again, also for the n
   await pass(60_000);
   expect(await exits(0, "status")).toContain("3/3");
   for (const line of ["host drain c --yes", "roll db --nodes c --yes", "ok-to-stop c"])
-    expect(await exits(3, line)).toContain("member-floor");
+    expect(await exits(3, `${line} -o wide`)).toContain("member-floor");
   for (const line of ["roll db --yes", "restart db --yes"]) expect(await exits(3, line)).toContain("host-drained");
   await exits(0, "host return b --yes");
   await exits(0, "host drain c --yes");

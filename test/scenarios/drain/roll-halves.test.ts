@@ -20,7 +20,7 @@ test("Patroni's leader hands over before it stops, and never returns to a cluste
   await exits(0, `host drain ${leader} --yes`);
   for (const node of Object.keys(THREE)) if (node !== leader) await byHand(node, "stop");
   await pass(20_000);
-  expect(await exits(3, `host return ${leader} --yes`)).toContain("cluster-down");
+  expect(await exits(3, `host return ${leader} --yes -o wide`)).toContain("cluster-down");
   expect(commands()).toEqual([`${leader} hand-over`, `${leader} stop`]);
 });
 

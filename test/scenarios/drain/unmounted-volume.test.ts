@@ -26,7 +26,7 @@ test.for([
   { check: "created-at-boot", known: true, says: "nothing creates /run/db at boot" },
 ] as const)("it only warns of %o", async (finding) => {
   const site = await openFaultySite(finding);
-  expect(await site.exits(0, "host drain l1 --dry-run -o wide")).toContain(
-    finding.check === "created-at-boot" ? "would lack" : "Not checked",
+  expect(await site.exits(0, "host drain l1 --dry-run")).toContain(
+    finding.check === "created-at-boot" ? "would lack" : "cannot tell whether a reboot mounts",
   );
 });

@@ -84,10 +84,10 @@ export async function openCli<F extends CliFleet = Fleet>(fleet: F) {
     },
   };
   const pass = (ms: number) => wait(clock.sleep(ms));
-  const muster = async (line: string, { user = "ann", answer = "", onMessage = (_: string) => {} } = {}) => {
+  const muster = async (line: string, { user = "ann", answer = "", rows = 24, onMessage = (_: string) => {} } = {}) => {
     const said = { out: "", err: "" };
     const terminal: Terminal = {
-      ...{ ...REAL, redraws: false, interactive: false, env: { USER: user }, onInterrupt: () => () => {} },
+      ...{ ...REAL, rows, redraws: false, interactive: false, env: { USER: user }, onInterrupt: () => () => {} },
       ...(answer && { interactive: true, ask: async () => answer }),
       clock: { now: () => clock.nowMs, wall: () => fleet.controller.process.clock.wall(), sleep: pass },
       style: () => ({ ...REAL.style(), width: 300 }),

@@ -80,7 +80,7 @@ test("a failed patch is named as what the job waits for, and no screen advises t
   site.stage.world.runOnHost = async (_host, action) => Number(action === "patch" && isBroken);
   await site.carryOut("patch db --reboot never");
   const screen = await site.exits(0, "why db");
-  expect(screen).toMatch(/Waiting for patch \w, which has failed/);
+  expect(screen).toMatch(/^patch \w failed: exited 1/m);
   expect(screen).toMatch(/repair \w, then patch it again and continue +muster resume order\.1/);
   expect(screen).toContain("whatever the failed patch has left");
   expect(screen + (await site.exits(0, "status"))).not.toContain("muster host return");

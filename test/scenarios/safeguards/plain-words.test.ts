@@ -41,7 +41,7 @@ test("a command that its agent has refused says so, and how the node stands", as
   };
   await site.carryOut("stop db");
   expect(await site.exits(0, "why db")).toMatch(
-    /the command was not run on q1: the program is missing.*[^.]\. State of q1: /,
+    /The command was not run on q1: the program is missing.*[^.]\. State of q1: /,
   );
 });
 

@@ -26,7 +26,7 @@ test("a silent agent is one refusal, with its error", async () => {
   fleet.host("f1").switchOff();
   await pass(100_000);
   const plan = await exits(3, "plan restart db");
-  expect(plan).toMatch(/REFUSED by 1 rule.*\n.*agent-silent.*connection refused/);
+  expect(plan).toMatch(/REFUSED by 1 rule.*\n.*is silent.*connection refused/);
   expect(plan).not.toContain("--override");
   expect(await exits(3, "plan restart db -o wide")).not.toMatch(/Not checked.*f1/);
 });

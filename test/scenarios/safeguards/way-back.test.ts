@@ -18,7 +18,7 @@ async function openWithForeignVolume() {
 
 test.for(["restart db", "patch db --outage db"])("%s is refused as the start is, and stops nothing", async (line) => {
   const site = await openWithForeignVolume();
-  expect(await site.exits(3, `${line} --yes`)).toMatch(/leader-identity .*e2 has a copy of another database/);
+  expect(await site.exits(3, `${line} --yes -o wide`)).toMatch(/leader-identity .*e2 has a copy of another database/);
   expect(site.listRunning()).toEqual(["c1", "e1", "q1"]);
 });
 
@@ -50,8 +50,8 @@ test.for(["restart db", "roll db", "host drain f1", "patch db", "patch db --outa
   async (line) => {
     const definition = addStartRule("ocient", 'node.name != "f1" || !stored.ok');
     const site = await openHistorySite({ product: "ocient", definition });
-    expect(await site.exits(3, `${line} --yes --detach`)).toMatch(
-      /licence +the start after the stop would be refused: f1 has no/,
+    expect(await site.exits(3, `${line} --yes --detach -o wide`)).toMatch(
+      /licence +The start after the stop would be refused: f1 has no/,
     );
     expect(site.commands()).toEqual([]);
     await site.exits(130, `${line} --override licence:f1 --yes --detach`);
@@ -105,7 +105,7 @@ async function openSiteWithAgent(version: string) {
 test("an agent older than 0.6 refuses a job, its node is unknown, and the status names its upgrade", async () => {
   const site = await openSiteWithAgent("0.5.0+77c8675");
   const refusal = await site.exits(3, "restart db --yes");
-  expect(refusal).toMatch(/agent-outdated +the agent on b is Muster 0\.5\.0/);
+  expect(refusal).toMatch(/The agent on b is Muster 0\.5\.0/);
   expect(refusal).toContain("muster docs install");
   expect(refusal).not.toContain("--override");
   const status = (await site.exits(1, "status db --check")).replaceAll(/\s+/g, " ");

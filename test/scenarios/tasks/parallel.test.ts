@@ -132,7 +132,7 @@ test.for(["", " --parallel 4"])(
     await site.until(() => listHosts(site, "reboot").includes("e1"));
     await site.exits(0, "abort db");
     await site.pass(3 * BOOT_MS);
-    expect(await site.exits(0, "resume db --yes")).toContain("this patch continues that of db");
+    expect(await site.exits(0, "resume db --yes")).toContain("this patch continues the outage of db");
     expect(site.commands().filter((one) => !one.startsWith("host"))).toEqual([
       "q1 stop",
       "e2 stop",

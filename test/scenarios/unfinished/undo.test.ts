@@ -24,7 +24,9 @@ test("its plan can be read during the pause, which a refusal or a no leaves as i
   expect(await site.exits(0, "plan roll db --undo db.1")).toContain("/opt/undo-change");
   await site.muster("abort db --undo", { answer: "no" });
   Object.assign(site.stage.hosts.get("b")?.tasks.change ?? {}, { undo: ["/opt/other"] });
-  expect(await site.exits(3, "abort db --undo")).toMatch(/undo-changed +agent.yaml on b .*db.1 was not aborted/s);
+  expect(await site.exits(3, "abort db --undo")).toMatch(
+    /agent.yaml on b .*--override undo-changed.*db.1 was not aborted/s,
+  );
   expect(await site.session.call("GetRun", { run: "db.1" })).toMatchObject({ state: "paused" });
   await site.exits(0, "abort db --undo --override undo-changed");
   expect([...site.tasks.changes]).toEqual([]);

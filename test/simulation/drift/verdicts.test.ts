@@ -60,7 +60,7 @@ test("a restart is refused while the log that its start would wait for is missin
     const isLog = "lines" in (DRIFTING.ocient.definition.probes[name] ?? {});
     return isLog ? { result: "seen", value: { exists: false } } : found;
   };
-  expect(await exits(3, "plan restart db")).toMatch(/start-evidence.*does not exist/);
+  expect(await exits(3, "plan restart db -o wide")).toMatch(/start-evidence.*does not exist/);
   expect(await exits(0, "plan stop db")).toContain("could not confirm the next start");
 });
 

@@ -88,7 +88,7 @@ test.each([
   };
   const run = {
     away: ["l1", "l2"],
-    told: [{ codes: ["ahead-of-order"], text: `Risk of ahead-of-order: c1 starts before ${row.named}.` }],
+    told: [{ codes: ["ahead-of-order"], text: `Risk: c1 starts before ${row.named}.` }],
     shortcuts: undefined,
     undeclared: [],
     wasStopping: [],

@@ -85,7 +85,7 @@ function excuseToldCosts({ stage, nodes }: HistorySite): (harm: Harm) => boolean
   const runs: { atMs: number; told: ToldCost[] }[] = [];
   stage.witness.onEvent.add((_log, _n, event) => {
     if (event.type === "run-created")
-      runs.push({ atMs: stage.clock.nowMs, told: readToldCosts(event.plan.warnings, stage.model.definition) });
+      runs.push({ atMs: stage.clock.nowMs, told: readToldCosts(event.plan, stage.model.definition) });
   });
   return (harm) => wasTold(harm, runs.findLast(({ atMs }) => atMs <= harm.atMs)?.told ?? [], nodes);
 }

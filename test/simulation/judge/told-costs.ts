@@ -1,5 +1,6 @@
-/** Which harm of order a plan has named before a person confirmed it. Only the text of its warnings counts. */
+/** Which harm of order a plan has named before a person confirmed it. Only the risks in its warnings count. */
 
+import type { Plan } from "../../../controller/cluster/plan/plan-types.ts";
 import type { Definition } from "../../../shared/definition/schema.ts";
 import type { Harm } from "../products/model.ts";
 import { isAbout, namesNode } from "./waivers.ts";
@@ -9,11 +10,10 @@ export interface ToldCost {
   readonly text: string;
 }
 
-export function readToldCosts(warnings: readonly string[], { risks = {} }: Definition): ToldCost[] {
-  return warnings.flatMap((text) => {
-    const name = /^Risk of ([\w-]+): /.exec(text)?.[1];
-    return name ? { codes: [name, ...(risks[name]?.codes ?? [])], text } : [];
-  });
+export function readToldCosts(plan: Pick<Plan, "warnings" | "risks">, { risks = {} }: Definition): ToldCost[] {
+  return (plan.risks ?? []).flatMap(({ name, warning: text }) =>
+    plan.warnings.includes(text) ? { codes: [name, ...(risks[name]?.codes ?? [])], text } : [],
+  );
 }
 
 /** A move ahead of several nodes was told only if each of them was named. */

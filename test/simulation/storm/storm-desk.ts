@@ -39,7 +39,7 @@ const openDesk = (site: StormSite): Desk => ({
     const [wasInWindow, wasOnItsWay] = [site.isInWindow(), showsMovingNode(site, screen)];
     return (result) => {
       const mayHaveClosed = (wasInWindow && !site.isInWindow()) || result.screen.includes("may outlast the window");
-      const hasWindowClosed = mayHaveClosed && /REFUSED by 1 rule.*\n {2}window /.test(result.screen);
+      const hasWindowClosed = mayHaveClosed && /REFUSED by 1 rule\n[\s\S]*add --override window\b/.test(result.screen);
       // An approval lapses if the plan has changed since the request.
       const hasLapsed =
         (result.exit === 130 || /the plan is \w+ now/.test(result.screen)) &&
@@ -51,7 +51,7 @@ const openDesk = (site: StormSite): Desk => ({
   },
   excusePause(work, advice, screen) {
     const run = site.office?.openRuns(null).find((one) => [one.run.id, one.run.parentJob?.id].includes(work))?.run;
-    if (run && /^after the change, \S+ would start with another name/m.test(screen)) {
+    if (run && /^After the change, \S+ would start with another name/m.test(screen)) {
       site.stage.witness.excuse("edit-found-by-check", { node: run.cluster.name, run: work, cause: advice });
       return true;
     }

@@ -1,21 +1,20 @@
 /** The plan of a patch: one row for each host, the commands, then what matters of each cluster. */
 
 import { parseTaskAction } from "../../../../shared/tasks.ts";
-import { formatCount } from "../../../../shared/text.ts";
+import { formatCount, maskName } from "../../../../shared/text.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
-import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
+import { listed, shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { renderNextSteps } from "../next-lines.ts";
 import { bindingLines } from "../plan/binding-lines.ts";
 import { noteLines } from "../plan/note-lines.ts";
 import { renderJobEstimate } from "../plan/plan-summary.ts";
 import { refusedBlock } from "../plan/refusal-lines.ts";
 import { commands } from "../plan/render-plan.ts";
-import { warningLines } from "../plan/warning-lines.ts";
-import { maskName } from "../text/alike.ts";
+import { listOwnNames, warningLines } from "../plan/warning-lines.ts";
 import { columns } from "../text/columns.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle } from "../text/style.ts";
-import { wrapInTone, wrapUnder } from "../text/wrap.ts";
+import { apart, wrapInTone, wrapUnder } from "../text/wrap.ts";
 import { describeBegin, groupByTurn } from "./patch-steps.ts";
 
 export function renderPatchPlan(message: OrderPlan, footer: readonly string[], style: TextStyle): string {
@@ -34,7 +33,10 @@ export function renderPatchPlan(message: OrderPlan, footer: readonly string[], s
     const does = group.flatMap(({ verb, cluster }) => (verb === "reboot-needed" ? [] : `${verb} ${cluster}`.trim()));
     const earlier = [...new Set(after.flatMap((i) => (steps[i] && rowOf.get(steps[i])) ?? []))];
     const followsDownloads = downloads.length > 0 && earlier.every((one) => one === 1) && message.waitsForWindow;
-    const begins = earlier.length === 0 || followsDownloads ? describeBegin(message) : `after ${earlier.join(" and ")}`;
+    const begins =
+      earlier.length === 0 || followsDownloads
+        ? describeBegin(message)
+        : `after ${listed(earlier.toSorted((a, b) => a - b).map(String))}`;
     return {
       cells: [
         String(row + 1),
@@ -61,15 +63,11 @@ export function renderPatchPlan(message: OrderPlan, footer: readonly string[], s
     "",
     ...columns(["", "HOST", "BEGINS", "DOES"], rows, style),
     ...(style.isWide ? listDetails(steps, plans, style) : []),
-    ...noteLines(plans, style),
+    ...apart(noteLines(plans, style)),
     ...(once.length > 0
       ? [
           "",
-          ...refusedBlock(
-            once,
-            style,
-            plans.flatMap(({ nodes }) => nodes.map(({ node }) => node)),
-          ),
+          ...refusedBlock(once, style, plans.flatMap(listOwnNames)),
           ...renderNextSteps(plans.find(({ next }) => next?.length)?.next, style),
         ]
       : []),
@@ -106,12 +104,15 @@ function listHostCommands(steps: OrderPlan["steps"]): string[] {
   });
 }
 
-/** The title and the warnings. Shown again right above the question. */
+/** The title and the warnings. Shown again right above the question if the plan has scrolled away. */
 export function summarizePatchPlan(message: OrderPlan, style: TextStyle): string[] {
   const { steps, plans, warnings } = sanitizeMessage(message);
   const count = (verb: string) => steps.filter((step) => step.verb === verb).length;
   const reboot = count("reboot-needed") > 0 ? "if needed" : count("reboot") > 0 ? "always" : "never";
-  const hosts = formatCount(count("patch"), "host");
+  const hosts = formatCount(
+    new Set(steps.flatMap(({ verb, host }) => (["patch", "reboot"].includes(verb) ? host : []))).size,
+    "host",
+  );
   const isUndo = plans.some(({ phases }) => phases.some(({ action }) => parseTaskAction(action)?.isUndo));
   const title = `${isUndo ? "UNDO the tasks" : `PATCH ${hosts}`} of ${shortList(plans.map(({ cluster }) => cluster))} · reboot: ${reboot}`;
   const approval = plans.some(({ needsApproval }) => needsApproval)
@@ -119,7 +120,7 @@ export function summarizePatchPlan(message: OrderPlan, style: TextStyle): string
     : [];
   return [
     ...wrapInTone(style, "bold", "", title),
+    ...warningLines(plans, style, [...warnings, ...approval]),
     ...renderJobEstimate(message, style),
-    ...warningLines([...warnings, ...approval], style, plans),
   ];
 }

@@ -34,7 +34,7 @@ function known(standing: string, by: readonly string[], ageMs: number): string {
 }
 
 const SAID: Readonly<Record<string, string>> = {
-  "confirmed-at-stop": "remembered, confirmed by the last stop",
+  "confirmed-at-stop": "it had this role at the last stop",
   earlier: "until its turn in this run; muster status shows the present one",
   given: "set by --leader",
   "not-needed": "the order of this stop does not depend on it",

@@ -89,8 +89,7 @@ function gateRow({ phase, number }: Numbered<Phase>): Row {
 }
 
 function phaseRows(plan: Plan, { phase, number }: Numbered<Phase>, severalParts: boolean): Row[] {
-  const remembered = rememberedAt(plan, phase);
-  const sees = `${phase.gate?.condition ?? ""}${remembered}`;
+  const sees = phase.gate?.condition ?? "";
   const there = new Set(phase.already);
   const nodes = new Map(plan.nodes.map((node) => [node.node, node]));
   const invocations = Map.groupBy(phase.does, ({ node }) => node);
@@ -118,7 +117,10 @@ function phaseRows(plan: Plan, { phase, number }: Numbered<Phase>, severalParts:
     ];
   });
   const proxies = phase.proxySteps.map((step): Row => ({ cells: [], line: `   proxies: ${step}`, tone: "dim" }));
-  return [...readAgain(plan, phase), ...rows, ...proxies];
+  const remembered = describeRemembered(plan, phase).map(
+    (text): Row => ({ cells: [], line: `   ${text}`, tone: "dim" }),
+  );
+  return [...readAgain(plan, phase), ...rows, ...remembered, ...proxies];
 }
 
 /** Shown before a phase that depends on a binding: the run pauses if that has changed. */
@@ -127,18 +129,20 @@ function readAgain(plan: Plan, phase: Phase): Row[] {
   if (!binding || binding.standing === "only") return [];
   const title = binding.title || binding.name;
   if (binding.standing === "provisional" && phase.part === "start")
-    return [{ cells: [], line: `   -- the node with the newest copy is ${title}, whichever it is --`, tone: "dim" }];
+    return [{ cells: [], line: `   The node with the newest copy becomes the ${title}.`, tone: "dim" }];
   const only =
     phase.part === "start"
       ? `continues unless a node other than ${binding.node} is seen as ${title}`
       : `continues only if ${binding.node} is still ${title}`;
-  return [{ cells: [], line: `   -- roles are checked again: ${only} --`, tone: "dim" }];
+  return [{ cells: [], line: `   Muster checks the roles again, and ${only}.`, tone: "dim" }];
 }
 
-export function rememberedAt(plan: Plan, phase: Phase): string {
+/** A sentence about the role that the phase records, if it records one. */
+export function describeRemembered(plan: Plan, phase: Phase): string[] {
   const binding = plan.bindings.find(({ name }) => name === phase.remembers);
-  if (!binding) return "";
-  return `; remembered: ${[binding.node, binding.detail].filter((part) => part !== "").join(", ")}`;
+  if (!binding) return [];
+  const { name, node, detail } = binding;
+  return [`Muster remembers ${node}${detail ? ` (${detail})` : ""} as the ${name} for the next start.`];
 }
 
 function together(phase: Phase): string {

@@ -12,6 +12,10 @@ export interface PlanDocument {
   readonly product: string;
   readonly verb: string;
   readonly warnings: readonly string[];
+  /** Those of `warnings` and `notes` that only say what Muster could not check. */
+  readonly unchecked: readonly string[];
+  /** Those of `warnings` that name a risk. */
+  readonly risks: PlanMessage["risks"];
   readonly refused: readonly {
     readonly rule: string;
     readonly message: string;
@@ -88,5 +92,7 @@ export function planDocument(plan: PlanMessage): PlanDocument {
     mode: plan.mode,
     next: plan.next ?? [],
     estimate: plan.estimate ?? null,
+    unchecked: plan.unchecked,
+    risks: plan.risks,
   };
 }

@@ -1,9 +1,8 @@
 /**
- * A plan in one sentence, with its warnings. Shown right above the question, because the plan may have scrolled
- * away.
+ * A plan in one sentence, with its warnings. Shown right above the question if the plan has scrolled away.
  */
 
-import { describeEstimate, isTelling } from "../../../../shared/estimate-text.ts";
+import { describeEstimate } from "../../../../shared/estimate-text.ts";
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import { formatCount } from "../../../../shared/text.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
@@ -12,7 +11,7 @@ import type { PlannedPhase as Phase } from "../../../../shared/wire/generated/mu
 import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import type { TextStyle } from "../text/style.ts";
-import { wrapInTone } from "../text/wrap.ts";
+import { wrapInTone, wrapUnder } from "../text/wrap.ts";
 import { isCheck } from "./phase-table.ts";
 import { warningLines } from "./warning-lines.ts";
 
@@ -22,22 +21,21 @@ const MAX_NAMED = 6;
 /** `isAlone`: false for a plan of a job, which has its own estimate. */
 export function summaryLines(message: Plan, style: TextStyle, isAlone = true): string[] {
   const plan = sanitizeMessage(message);
-  const acting = plan.phases.filter((phase) => !isCheck(phase) && phase.nodes.length > 0);
+  const acting = plan.phases.filter((phase) => !isCheck(phase) && !phase.isMinor && phase.nodes.length > 0);
   const nodes = [...new Set(listAffected(plan, acting))];
   const time = isAlone ? ` ${describeEstimate(plan.estimate)}` : "";
   const who = formatCount(nodes.length, "node");
   const text = nodes.length === 0 ? "nothing to do." : `${who}: ${orderOf(acting, nodes)}.${time}`;
-  const warnings = new Set([plan.outageWarning, ...plan.warnings, ...plan.overridden].filter(Boolean));
   return [
     ...wrapInTone(style, "bold", "", `${plan.verb.toUpperCase()} ${plan.cluster}, ${text}`),
-    ...warningLines([...warnings], style),
+    ...warningLines([plan], style),
   ];
 }
 
 /** Shows nothing for a refused job, whose steps may change. */
 export function renderJobEstimate(message: OrderPlan, style: TextStyle): string[] {
-  if (!isTelling(message.estimate) || message.plans.some(({ refused }) => refused.length > 0)) return [];
-  return wrapInTone(style, "bold", "", describeEstimate(sanitizeMessage(message.estimate)));
+  if (!message.estimate || message.plans.some(({ refused }) => refused.length > 0)) return [];
+  return wrapUnder("   ", describeEstimate(sanitizeMessage(message.estimate)), style.width);
 }
 
 /** A task that runs once says nothing about who goes down. If a plan has only tasks, they restart every node. */

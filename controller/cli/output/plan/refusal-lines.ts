@@ -1,20 +1,24 @@
 /** Why a plan is refused, what would make it pass, and which flag overrides it. */
-import { formatCount } from "../../../../shared/text.ts";
+import { formatCount, toSentence } from "../../../../shared/text.ts";
 import type { Refusal } from "../../../../shared/wire/generated/muster/controller/v1/Refusal.ts";
 import { mergeFindings } from "../text/alike.ts";
 import { paint, type TextStyle } from "../text/style.ts";
 import { wrapUnder } from "../text/wrap.ts";
 
-/** `nodes`: of the plan. Those that are refused for the same reason share an entry. */
-export function refusedBlock(refused: readonly Refusal[], style: TextStyle, nodes: readonly string[] = []): string[] {
-  const rules = `REFUSED by ${formatCount(new Set(refused.map(({ rule }) => rule)).size, "rule")} · exit 3`;
+const INDENT = "    ";
+
+/**
+ * `names`: of the plan's nodes, hosts and cluster. Nodes that are refused for the same reason share an entry. Only `-o wide` names a rule
+ * that is not typed.
+ */
+export function refusedBlock(refused: readonly Refusal[], style: TextStyle, names: readonly string[] = []): string[] {
+  const rules = `REFUSED by ${formatCount(new Set(refused.map(({ rule }) => rule)).size, "rule")}`;
   return [
     paint(style, "bad", rules),
-    ...mergeRefusals(refused, nodes).flatMap(({ rule, message, passesWhen, override, risk }) => [
-      ...wrapUnder(`  ${rule}  `, `${sentence(message)} Passes when ${passesWhen}.`, style.width),
-      ...(override === ""
-        ? ["    This cannot be overridden."]
-        : wrapUnder("    or: ", overrideText(override, risk), style.width)),
+    ...mergeRefusals(refused, names).flatMap((refusal) => [
+      ...wrapUnder(style.isWide ? `  ${refusal.rule}  ` : "  ", toSentence(refusal.message, names), style.width),
+      ...wrapUnder(INDENT, `Passes when ${refusal.passesWhen}.`, style.width),
+      ...wrapUnder(INDENT, describeOverride(refusal), style.width),
     ]),
   ];
 }
@@ -35,10 +39,8 @@ function mergeRefusals(refused: readonly Refusal[], nodes: readonly string[]): R
   });
 }
 
-/** A message may quote a sentence of a definition, including its full stop. */
-const sentence = (message: string): string => (message.endsWith(".") ? message : `${message}.`);
-
-function overrideText(override: string, risk: string): string {
-  const said = [risk, override.includes("--override") ? "recorded with your name" : ""].filter((part) => part !== "");
-  return said.length === 0 ? override : `${override}   (${said.join("; ")})`;
+function describeOverride({ override, risk }: Refusal): string {
+  if (override === "") return "This cannot be overridden.";
+  const recorded = override.includes("--override") ? ", which is recorded with your name" : "";
+  return `To go ahead anyway, add ${override}${recorded}.${risk ? ` That ${risk}.` : ""}`;
 }

@@ -2,7 +2,7 @@
 
 import { formatChange, formatPreview } from "../../../../shared/advice/format-request.ts";
 import { age, between, readDuration, spelled, took } from "../../../../shared/duration-text.ts";
-import { describeEstimate, isTelling } from "../../../../shared/estimate-text.ts";
+import { describeEstimate } from "../../../../shared/estimate-text.ts";
 import { describePlaces, explainArguments } from "../../../../shared/plan-text.ts";
 import { formatArgv, formatCount } from "../../../../shared/text.ts";
 import { readVerb } from "../../../../shared/verbs.ts";
@@ -21,18 +21,17 @@ import { foldPhases } from "./fold-phases.ts";
 import { noteLines } from "./note-lines.ts";
 import { isCheck, isRollCall, phaseTable } from "./phase-table.ts";
 import { refusedBlock } from "./refusal-lines.ts";
-import { listHiddenNotes, warningLines } from "./warning-lines.ts";
+import { listOwnNames, warningLines } from "./warning-lines.ts";
 
 /** `footer`: lines that say what can be done with this plan. */
 export function renderPlan(message: Plan, footer: readonly string[], style: TextStyle): string {
   const plan = sanitizeMessage(message);
-  const nodes = plan.nodes.map(({ node }) => node);
   const approval = plan.needsApproval ? ["A second person must approve it before it starts."] : [];
   const isRefused = plan.refused.length > 0;
   // What is known of the nodes is incomplete then, and the refusal says why.
   const isOfAgents = isRefused && !style.isWide && plan.refused.every(({ rule }) => rule.startsWith("agent-"));
-  const warnings = warningLines([...plan.warnings, ...listHiddenNotes(plan, style)], style);
-  const hasEstimate = !isRefused && isTelling(plan.estimate) && plan.estimate.totalMs >= 1_000;
+  const warnings = warningLines([plan], style);
+  const hasEstimate = !isRefused && plan.madeMs > 0 && Boolean(plan.estimate) && !plan.phases.every(isCheck);
   const estimate = [
     ...(style.isWide || hasEstimate ? [describeEstimate(plan.estimate)] : []),
     ...describeUsual(plan),
@@ -47,7 +46,7 @@ export function renderPlan(message: Plan, footer: readonly string[], style: Text
     style.isWide ? [...phaseTable(plan, style), ...commands(plan, style)] : isRefused ? [] : foldPhases(plan, style),
     isOfAgents ? [] : unclearNodes(plan, style),
     noteLines([plan], style, approval),
-    isRefused ? [...refusedBlock(plan.refused, style, nodes), ...renderNextSteps(plan.next, style)] : [],
+    isRefused ? [...refusedBlock(plan.refused, style, listOwnNames(plan)), ...renderNextSteps(plan.next, style)] : [],
   ];
   const text = blocks.flatMap((lines) => (lines.length === 0 ? [] : lines.join("\n"))).join("\n\n");
   return [text, ...footer.flatMap((line) => footerLine(line, style))].join("\n");
@@ -132,20 +131,24 @@ function unclearNodes(plan: Plan, style: TextStyle): string[] {
   );
   const told = odd.filter((node) => node.evidence !== "" && node.ageMs >= 0);
   const groups = [...Map.groupBy(told, ({ isNow, evidence }) => `${isNow}\n${evidence}`).values()];
-  const unseen = odd.filter((node) => !told.includes(node));
+  // A warning names the nodes that are left out.
+  const unseen = odd.filter((node) => !told.includes(node) && !plan.without?.includes(node.node));
   // The wide table has each state, and the header says if nothing was checked.
-  const listsUnseen = !style.isWide && (plan.madeMs > 0 || unseen.length < plan.nodes.length);
+  const listsUnseen = !style.isWide && (plan.madeMs > 0 || odd.length - told.length < plan.nodes.length);
   return [
-    ...groups.flatMap((group) => {
-      const { isNow = "", evidence = "" } = group[0] ?? {};
-      const lead = `${shortList(group.map(({ node }) => node))} ${isNow}: `;
-      return group.length === 1 ? wrapUnder(lead, evidence, style.width) : wrapUnder("", lead + evidence, style.width);
-    }),
-    ...[...Map.groupBy(listsUnseen ? unseen : [], ({ isNow }) => isNow)].flatMap(([isNow, group]) => {
-      const names = shortList(group.map(({ node }) => node));
-      return wrapUnder("", `${names} ${isNow === "unknown" ? "NOT SEEN" : isNow}`, style.width);
-    }),
-  ];
+    ...groups.map((group) => `${describeState(group)}: ${group[0]?.evidence}.`),
+    ...[...Map.groupBy(listsUnseen ? unseen : [], ({ isNow }) => isNow).values()].map(
+      (group) => `${describeState(group)}.`,
+    ),
+  ].flatMap((text) => wrapUnder("", text, style.width));
+}
+
+/** The nodes share their state, which is neither up nor stopped. */
+function describeState(nodes: Plan["nodes"]): string {
+  const names = shortList(nodes.map(({ node }) => node));
+  const isNow = nodes[0]?.isNow;
+  if (isNow === "unknown") return `The state of ${names} is unknown`;
+  return `${names} ${nodes.length === 1 ? "is" : "are"} ${isNow === "moving" ? "starting or stopping" : "only partly up"}`;
 }
 
 // The exact commands that run a plan or do it by hand.

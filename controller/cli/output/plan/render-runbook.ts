@@ -71,7 +71,7 @@ function title({ verb, cluster, title: product, product: name, nodes, id, madeMs
 
 function refusal({ refused, verb, cluster }: Plan, style: TextStyle): string[] {
   const says = `Do not ${verb} ${cluster} with this runbook until the refusals are resolved; then print it again.`;
-  return [...refusedBlock(refused, style), ...wrap(says, style.width)];
+  return [...refusedBlock(refused, { ...style, isWide: true }), ...wrap(says, style.width)];
 }
 
 function step({ phase, number, name }: Numbered<Phase>, style: TextStyle): string[] {

@@ -76,9 +76,9 @@ function describePhase({ state, action, steps, elapsedMs }: Phase): string {
   if (state === "done" && skipped.length > 0) return `ended after ${took(elapsedMs)} without ${nameNodes(skipped)}`;
   if (state === "done") return `done in ${took(elapsedMs)}`;
   const failed = steps.filter(hasFailed);
-  if (failed.length > 0) return `${action} did not succeed on ${nameNodes(failed, nameCommandPlace)}`;
+  if (failed.length > 0) return `the command did not succeed on ${nameNodes(failed, nameCommandPlace)}`;
   const running = steps.filter((step) => step.state === "commanded");
-  if (running.length > 0) return `running ${action} on ${nameNodes(running, nameCommandPlace)}`;
+  if (running.length > 0) return `running the command on ${nameNodes(running, nameCommandPlace)}`;
   const awaited = steps.filter((step) => (isCheckAction(action) ? !isOver(step) : isStarted(step)));
   if (awaited.length > 0) return `waiting for ${nameNodes(awaited)}`;
   return `${steps.filter(hasReachedGoal).length} of ${steps.length} nodes done`;

@@ -4,7 +4,8 @@
  */
 
 import { age, between } from "../../../../shared/duration-text.ts";
-import { describeRunningCommands } from "../../../../shared/text.ts";
+import { describeRunningCommands, toSentence } from "../../../../shared/text.ts";
+import { leavesDown, readVerb } from "../../../../shared/verbs.ts";
 import type { Pause } from "../../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import type { RolesChanged } from "../../../../shared/wire/generated/muster/controller/v1/RolesChanged.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
@@ -37,13 +38,13 @@ export function renderExplain(message: Run, wallMs: number, style: TextStyle): s
   const progress = isWide
     ? [...bindingLines(paused?.roles ? [] : run.bindings, style), ...listProgress(run, style)]
     : foldProgress(run, style);
-  // While a run works, what it has switched off itself is part of its plan.
-  const isWorking = !ended && !paused;
+  // What a run has switched off itself is part of its plan, unless the run has paused or was cut short.
+  const isAsPlanned = ended ? run.state === "done" && leavesDown(readVerb(run.verb)) : !paused;
   const debts = debtLines(
-    run.debts.filter((debt) => isWide || !isWorking || debt.run !== run.id),
+    run.debts.filter((debt) => isWide || !isAsPlanned || debt.run !== run.id),
     style,
   );
-  // The cause of a pause stands right above its choices, so that it does not scroll away.
+  // The cause of a pause stands below the progress, so that it does not scroll away.
   if (paused)
     return [
       ...runHeader(run, 0, style),
@@ -53,11 +54,12 @@ export function renderExplain(message: Run, wallMs: number, style: TextStyle): s
       ...pausedLines(run, paused, wallMs, style),
       ...(paused.roles ? rolesChangedLines(paused.roles, style) : []),
       ...whyLines(run, paused, style),
+      ...outputLines(paused, style),
+      ...stateLines(run, paused, style),
       ...renderManual(run, width),
       ...renderConfirmations(run, width),
-      ...outputLines(paused, style),
       ...renderNextCommands(paused),
-      ...pauseOptionLines(paused, style),
+      ...pauseOptionLines(paused, listNames(run), style),
     ].join("\n");
   return [
     ...runHeader(run, 0, style),
@@ -93,16 +95,19 @@ function pausedLines(run: Run, pause: Pause, wallMs: number, style: TextStyle): 
   const at = numbered(run.phases).find(({ phase }) => phase.state !== "done");
   const where = at ? `, ${at.phase.state === "begun" ? "in" : "before"} phase ${at.number} (${at.name})` : "";
   const title = `PAUSED for ${age(Math.max(0, wallMs - pause.sinceMs))}, since ${timeOfDay(pause.sinceMs)}${where}`;
+  return [
+    ...wrapInTone(style, "warn", "", title),
+    ...wrap(toSentence(omitRepeatedError(pause, style), listNames(run)), style.width),
+  ];
+}
+
+/** How many nodes are up, and what continues on the hosts. */
+function stateLines(run: Run, pause: Pause, style: TextStyle): string[] {
   const now = describeRunningCommands(
     run.phases.flatMap(({ steps }) => steps),
     run.mode,
   );
-  return [
-    ...wrapInTone(style, "warn", "", title),
-    ...(pause.margin ? wrap(sentence(pause.margin), style.width) : []),
-    ...wrap(`${sentence(omitRepeatedError(pause, style))} ${now}`, style.width),
-    ...goingOnLines(pause, style),
-  ];
+  return [...wrap(`${pause.margin ? `${pause.margin}. ` : ""}${now}`, style.width), ...goingOnLines(pause, style)];
 }
 
 /** The reason quotes an error only if the output below it does not show that error. */
@@ -129,7 +134,7 @@ function goingOnLines({ goingOn }: Pause, style: TextStyle): string[] {
 function whyLines(run: Run, pause: Pause, style: TextStyle): string[] {
   const gate = run.phases.find((phase) => phase.state !== "done")?.gate;
   if (!pause.roles || !gate?.why) return [];
-  return wrapUnder("Why        ", gate.why, style.width);
+  return wrap(`The run asks because ${gate.why}.`, style.width);
 }
 
 function waiting({ sentence: said, usual, state }: Run): string {
@@ -146,15 +151,15 @@ const omitProgress = (run: Run): Run => ({
 const renderEnding = (run: Run, style: TextStyle): string[] =>
   run.next?.length ? renderNextSteps(run.next, style) : wrap(describeEnd(run), style.width);
 
-function describeEnd({ state, verb, turnBack, debts, phases, undone, powerObstacles, cluster }: Run): string {
+function describeEnd({ state, verb, turnBack, phases, undone, powerObstacles, cluster }: Run): string {
   if (undone) return `For the present state: muster status ${cluster}`;
-  const owed = debts.length > 0 ? " The next start or host return restores what is still disabled." : "";
   const unseen = listUnseen({ phases });
-  if (state === "done" && unseen.length > 0) return `Not checked: ${unseen.join(", ")}. Check there by hand.${owed}`;
+  if (state === "done" && unseen.length > 0)
+    return `This run did not verify ${unseen.join(", ")}. Check there by hand.`;
   if (state === "done" && verb === "stop" && turnBack !== "")
-    return `${powerObstacles.length > 0 ? "" : "Nothing to do. "}To start it again: ${turnBack}${owed}`;
-  if (state === "done") return `Nothing to do.${owed}`;
-  return `Muster does nothing more in this run.${owed} For the present state: muster status ${cluster}`;
+    return `${powerObstacles.length > 0 ? "" : "Nothing to do. "}To start it again: ${turnBack}`;
+  if (state === "done") return "Nothing to do.";
+  return `Muster does nothing more in this run. For the present state: muster status ${cluster}`;
 }
 
 /** Steps of a finished run without an observation. */
@@ -211,7 +216,11 @@ function wrapVerbatim(line: string, width: number): string[] {
   return parts.map((part) => part.trimEnd());
 }
 
-const sentence = (text: string) => (/[.!?]$/.test(text) ? text : `${text}.`);
+/** The names that keep their spelling at the beginning of a sentence. */
+const listNames = ({ cluster, phases }: Run): string[] => [
+  cluster,
+  ...phases.flatMap(({ steps }) => steps.map(({ node }) => node)),
+];
 
 /** The bindings of the plan and the current ones, side by side. */
 function rolesChangedLines(roles: RolesChanged, style: TextStyle): string[] {

@@ -3,13 +3,13 @@
 import { basename } from "node:path";
 import { about, age, took } from "../../../../shared/duration-text.ts";
 import { formatNumbers } from "../../../../shared/plan-text.ts";
-import { formatCount, groupNeighbours, omitState } from "../../../../shared/text.ts";
+import { formatCount, groupNeighbours, omitState, toSentence } from "../../../../shared/text.ts";
 import type { Order } from "../../../../shared/wire/generated/muster/controller/v1/Order.ts";
 import type { OrderPlan } from "../../../../shared/wire/generated/muster/controller/v1/OrderPlan.ts";
 import type { OrderStep } from "../../../../shared/wire/generated/muster/controller/v1/OrderStep.ts";
 import type { Plan } from "../../../../shared/wire/generated/muster/controller/v1/Plan.ts";
 import { nameResult, showSteps } from "../../../../shared/wire/shown-states.ts";
-import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
+import { listed, shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { isPowerStep, nameStep } from "../../../store/jobs/job-events.ts";
 import { renderNextSteps } from "../next-lines.ts";
 import { condensePatch, describeBegin } from "../patch/patch-steps.ts";
@@ -21,7 +21,7 @@ import { columns } from "../text/columns.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle, toneOf } from "../text/style.ts";
 import { timeOfDay } from "../text/times.ts";
-import { quotedReason, titleLines, wrap, wrapInTone } from "../text/wrap.ts";
+import { apart, quotedReason, titleLines, wrap, wrapInTone } from "../text/wrap.ts";
 import { pauseOptionLines } from "./run-blocks.ts";
 
 /**
@@ -50,16 +50,24 @@ export function renderJobPlan(message: OrderPlan, footer: readonly string[], sty
       ],
     };
   });
+  const [only] = plans;
+  // A job that is one run has no order of its own to show.
+  if (only && plans.length === 1 && steps.length === 1)
+    return renderPlan({ ...only, warnings: [...warnings, ...only.warnings] }, footer, style);
   return [
     paint(style, "bold", title),
+    ...warningLines(folded, style, [...warnings, ...approval], plans),
     ...renderJobEstimate(message, style),
-    ...warningLines([...warnings, ...approval], style, folded),
+    "",
     ...columns(["", "DOES", "BEGINS"], rows, style),
-    ...noteLines(folded, style),
+    ...apart(noteLines(folded, style)),
     ...message.plans
       .filter(isShown)
       .toSorted((a, b) => Math.sign(a.refused.length) - Math.sign(b.refused.length))
-      .flatMap((plan) => ["", renderPlan(plan, [], style)]),
+      .flatMap((plan) => [
+        "",
+        renderPlan(plans.length === 1 && message.estimate ? { ...plan, estimate: null } : plan, [], style),
+      ]),
     ...footer,
   ].join("\n");
 }
@@ -87,7 +95,7 @@ export function renderJob(
   const names = new Set(job.steps.flatMap(({ cluster }) => cluster || []));
   const time = took((ended ? job.endedMs : wallMs) - job.startedMs);
   const parts = [
-    `${job.verb.toUpperCase()} ${clusters(names.size)}`,
+    `${job.verb.toUpperCase()} ${names.size === 1 ? [...names].join() : clusters(names.size)}`,
     job.id,
     job.who,
     quotedReason(job.reason),
@@ -99,7 +107,7 @@ export function renderJob(
       : "",
   ];
   const steps = job.verb === "patch" ? condensePatch(job, maxHosts) : showSteps(job);
-  const rows = steps.map((step) => ({ cells: cellsOf(step), tone: toneOf(step.state) }));
+  const rows = steps.map((step) => ({ cells: cellsOf(omitCause(step, job.pause)), tone: toneOf(step.state) }));
   return [
     ...titleLines(parts, style),
     ...columns(["DOES", "STATE", "RUN", "PHASE", "TOOK", "DETAIL"], rows, style),
@@ -126,6 +134,10 @@ export function jobStepKey({ host, verb, cluster, state, run, runPhase, runPhase
   return [`${nameStep({ verb, cluster, host })}=${state}`, ...phase].join(" ");
 }
 
+/** The pause below the table says why its step has failed. */
+const omitCause = (step: OrderStep, pause: Order["pause"]): OrderStep =>
+  pause?.reason.includes(step.sentence.replace(/\.$/, "")) ? { ...step, sentence: "" } : step;
+
 function cellsOf({ verb, cluster, host, state, run, runPhase, runPhases, elapsedMs, sentence }: OrderStep): string[] {
   return [
     nameStep({ verb, cluster, host }),
@@ -138,6 +150,7 @@ function cellsOf({ verb, cluster, host, state, run, runPhase, runPhases, elapsed
 }
 
 function pausedLines({ pause, steps, verb }: Order, wallMs: number, style: TextStyle): string[] {
+  const names = steps.flatMap(({ cluster, host }) => [cluster, host]);
   const runs = steps
     .filter(({ state }) => state === "paused")
     .map(({ run }) => `${run} needs a person: muster why ${run}`);
@@ -146,11 +159,12 @@ function pausedLines({ pause, steps, verb }: Order, wallMs: number, style: TextS
   return [
     ...wrapInTone(style, "warn", "", title),
     ...wrap(
-      `${pause.reason}. No further ${verb === "patch" || steps.some(isPowerStep) ? "host" : "cluster"} is touched.`,
+      `${toSentence(pause.reason, names)} No further ${verb === "patch" || steps.some(isPowerStep) ? "host" : "cluster"} is touched.`,
       style.width,
     ),
+    ...(pause.margin ? wrap(`${pause.margin}.`, style.width) : []),
     ...runs.flatMap((line) => wrap(line, style.width)),
-    ...pauseOptionLines(pause, style),
+    ...pauseOptionLines(pause, names, style),
   ];
 }
 
@@ -158,5 +172,5 @@ function afterWords(after: readonly number[]): string {
   const [first = 0] = after;
   if (after.length > 2 && after.every((i, n) => i === first + n))
     return `after ${first + 1} to ${first + after.length}`;
-  return `after ${after.map((i) => i + 1).join(" and ")}`;
+  return `after ${listed(after.map((i) => String(i + 1)))}`;
 }

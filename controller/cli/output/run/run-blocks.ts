@@ -1,12 +1,13 @@
 /** The blocks that the screens of a run share: its header, gates, hindrances, the options of a pause, and debts. */
 
 import { about, spelled, took } from "../../../../shared/duration-text.ts";
+import { toSentence } from "../../../../shared/text.ts";
 import type { Debt } from "../../../../shared/wire/generated/muster/controller/v1/Debt.ts";
 import type { Pause } from "../../../../shared/wire/generated/muster/controller/v1/Pause.ts";
 import type { Run } from "../../../../shared/wire/generated/muster/controller/v1/Run.ts";
 import type { RunPhase as Phase } from "../../../../shared/wire/generated/muster/controller/v1/RunPhase.ts";
 import { nameVerdictState } from "../../../../shared/wire/shown-states.ts";
-import { listed, shortList } from "../../../cluster/run/model/truncate-evidence.ts";
+import { shortList } from "../../../cluster/run/model/truncate-evidence.ts";
 import { LABEL } from "../plan/binding-lines.ts";
 import type { TextStyle } from "../text/style.ts";
 import { toneOf } from "../text/style.ts";
@@ -48,16 +49,20 @@ export function renderVerdict(run: Run, style: TextStyle): string[] {
 export function gateLines({ gate, within }: Phase, withReason: boolean, width: number): string[] {
   if (!gate?.condition) return [];
   const reason = withReason && gate.why ? `. Why: ${gate.why}` : "";
-  const limit = within ? `; pauses after ${spelled(within)}` : "";
-  return wrapUnder("    ", `waits for: ${gate.condition}${limit}${reason}`, width);
+  const limit = within ? `. The run pauses after ${spelled(within)}` : "";
+  return wrapUnder("    ", `waits for: ${gate.condition}${limit}${reason}${limit || reason ? "." : ""}`, width);
 }
 
 /** What blocks a run and needs a person. Shown before everything else about it. */
 export const hindranceLines = ({ hindrances }: Run, style: TextStyle): string[] =>
   hindrances.flatMap((text) => wrapInTone(style, "bad", "!  ", text));
 
-/** The options of a pause: numbered, each with its command and its consequences. */
-export function pauseOptionLines({ choices, goingOn, ongoingRisk }: Pause, style: TextStyle): string[] {
+/** The options of a pause: numbered, each with its command and its consequences. `names`: of the nodes, hosts and clusters. */
+export function pauseOptionLines(
+  { choices, ongoingRisk }: Pause,
+  names: readonly string[],
+  style: TextStyle,
+): string[] {
   const title = choices[0]?.recommended ? "Choose (the first is recommended)" : "Choose";
   const rows = choices.map(({ does, command }, i) => ({ lead: `  ${i + 1} ${does}   `, command }));
   const fits = (width: number, { command }: { readonly command: string }): boolean =>
@@ -70,11 +75,10 @@ export function pauseOptionLines({ choices, goingOn, ongoingRisk }: Pause, style
       ...(column
         ? [`${padTo(lead, column)}${choice.command}`]
         : [...wrapUnder(`  ${i + 1} `, choice.does, style.width), `      ${choice.command}`]),
-      ...(choice.follows === "" ? [] : wrapInTone(style, "dim", "    (", `${choice.follows})`)),
+      ...(choice.follows === "" ? [] : wrapInTone(style, "dim", "    ", toSentence(choice.follows, names))),
     ];
   });
-  const meanwhile = goingOn.length === 0 ? "" : `, and so does the work on ${listed(goingOn.map(({ node }) => node))}`;
-  const leave = wrapUnder(`  ${choices.length + 1} `, `leave it paused; checks continue${meanwhile}`, style.width);
+  const leave = wrapUnder(`  ${choices.length + 1} `, "leave it paused", style.width);
   const always = ongoingRisk ? wrapInTone(style, "warn", "", `Whatever you choose, ${ongoingRisk}.`) : [];
   return [...always, title, ...lines, ...leave];
 }

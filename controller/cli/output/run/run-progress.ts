@@ -27,7 +27,7 @@ export function foldProgress(run: Run, style: TextStyle): string[] {
   const unverified = done.flatMap(({ phase }) => phase.steps.filter((step) => !isVerified(step)));
   const open = begun.flatMap(({ phase }) => (phase.steps.length > 1 && run.state === "running" ? phase.steps : []));
   const waiting = open.filter((step) => !hasReachedGoal(step) && step.progress);
-  const current = begun.map(({ phase, number, name }) => `${number} ${name}${tally(phase)}`);
+  const current = begun.map(({ phase, number, name }) => `phase ${number}: ${name}${tally(phase)}`);
   const currentTurn = (begun[0] ?? ahead[0])?.phase.turn;
   const line = (label: string, text: string): string[] =>
     text === "" ? [] : [padTo(label, LABEL) + clip(text, style.width - LABEL)];
@@ -48,14 +48,15 @@ export function foldProgress(run: Run, style: TextStyle): string[] {
   ];
 }
 
-/** "0-2 Roll call · Query engines · Leader". A turn is named by its node. Of too many, the middle is left out. */
+/** "phases 0-2: Roll call · Query engines · Leader". A turn is named by its node. Of too many, the middle is left out. */
 function namePhases(phases: readonly Numbered<Phase>[], currentTurn: string | undefined, width: number): string {
   const names = phases.map(({ phase: { turn, state }, name }) => {
     if (!turn || turn !== currentTurn) return turn || name;
     return `the ${state === "done" ? "earlier" : "later"} steps of ${turn}`;
   });
   const distinct = groupNeighbours(names, (name) => name).map(([name]) => name);
-  const join = (shown: readonly string[]): string => `${formatNumbers(phases)} ${shown.join(" · ")}`;
+  const join = (shown: readonly string[]): string =>
+    `${phases.length === 1 ? "phase" : "phases"} ${formatNumbers(phases)}: ${shown.join(" · ")}`;
   let text = phases.length === 0 ? "" : join(distinct);
   for (let kept = Math.min(distinct.length - 2, MAX_NAMED); text.length > width && kept > 0; kept -= 1)
     text = join([...distinct.slice(0, kept), "...", ...distinct.slice(-1)]);
@@ -101,7 +102,7 @@ function describeEnd({ endedMs, elapsedMs, steps }: Phase): string {
 }
 
 const tally = ({ steps, elapsedMs }: Phase) =>
-  ` (${steps.filter(hasReachedGoal).length}/${steps.length}, for ${took(elapsedMs)})`;
+  ` (${steps.filter(hasReachedGoal).length}/${steps.length} done after ${took(elapsedMs)})`;
 
 const labelled = (label: string, texts: readonly string[], style: TextStyle) =>
   texts.flatMap((text, i) => wrapUnder(padTo(i === 0 ? label : "", LABEL), text, style.width));

@@ -15,7 +15,7 @@ import { listed, shortList } from "../../../cluster/run/model/truncate-evidence.
 import { type Numbered, namesItsNodes, numbered } from "../text/phase-number.ts";
 import { sanitizeMessage } from "../text/sanitize-message.ts";
 import { paint, type TextStyle } from "../text/style.ts";
-import { padTo, wrap, wrapInTone } from "../text/wrap.ts";
+import { joinParts, padTo, wrap, wrapInTone } from "../text/wrap.ts";
 import { renderManual } from "./manual-lines.ts";
 import { gateLines, hindranceLines, runHeader } from "./run-blocks.ts";
 import { todoOf } from "./run-line.ts";
@@ -103,7 +103,7 @@ function phaseLines(
     case "begun": {
       const ticking = run.state === "running" || run.state === "aborting" || run.state === "paused";
       const lasted = `for ${took(phase.elapsedMs + (ticking ? sinceMs : 0))}`;
-      const steps = stepLines(phase.steps, sinceMs, style, MAX_SAID);
+      const steps = stepLines(omitSaid(phase.steps, run.sentence), sinceMs, style, MAX_SAID);
       const shown =
         steps.length > room ? [...steps.slice(0, room - 1), `    and ${steps.length - room + 1} more lines`] : steps;
       return [
@@ -117,22 +117,31 @@ function phaseLines(
       ];
     }
     default: {
-      const names = shortList(
-        phase.steps.map((step) => step.node),
-        " ",
+      const names = shortList(phase.steps.map((step) => step.node));
+      const rest = joinParts([namesItsNodes(name, names) ? "" : names, usually(phase), describeBlocked(phase, before)]);
+      const lead = `· ${number} ${name}`;
+      return wrapInTone(
+        style,
+        "dim",
+        rest === "" ? lead : `${padTo(lead, style.width < NARROW ? 0 : NAME_WIDTH)}  `,
+        rest,
       );
-      const usual = phase.usualMs < 0 ? "" : `   ${usually(phase)}`;
-      const rest = `${namesItsNodes(name, names) ? "" : names}${usual}${describeBlocked(phase, before)}`;
-      return wrapInTone(style, "dim", `· ${number} ${name}${rest === "" ? "" : "  "}`, rest);
     }
   }
 }
+
+/** Leaves out the evidence that the sentence below the tree quotes. */
+const omitSaid = (steps: Phase["steps"], sentence: string): Phase["steps"] =>
+  steps.map((step) => (!hasReachedGoal(step) && sentence.includes(step.says) ? { ...step, says: "" } : step));
 
 /** The tree must be readable at a glance; `muster why -o wide` shows all evidence. */
 const MAX_SAID = 160;
 
 /** "took 1:02:03" */
 const TIME_WIDTH = 12;
+const NAME_WIDTH = 34;
+/** A narrower screen has no room for columns. */
+const NARROW = 60;
 
 /** Name on the left, count in the middle, time on the right. On a narrow screen one after the other. */
 function row(
@@ -145,8 +154,8 @@ function row(
   style: TextStyle,
 ): string {
   const left = `${mark} ${number} ${name}`;
-  if (style.width < 60) return `${left}  ${tally}  ${time}`;
-  return `${padTo(left, 34)}  ${padTo(tally, 8)}${time.padStart(TIME_WIDTH)}${usual === "" ? "" : `   ${usual}`}`;
+  if (style.width < NARROW) return `${left}  ${tally}  ${time}`;
+  return `${padTo(left, NAME_WIDTH)}  ${padTo(tally, 8)}${time.padStart(TIME_WIDTH)}${usual === "" ? "" : `   ${usual}`}`;
 }
 
 /** Which preceding checks an action waits for. */
@@ -155,7 +164,7 @@ function describeBlocked({ action, turn }: Phase, before: readonly Numbered<Phas
   const gates = before.filter(({ phase }) => phase.state !== "done" && !phase.turn && isCheckAction(phase.action));
   if (gates.length === 0) return "";
   const numbers = listed(gates.map(({ number }) => String(number)));
-  return ` · waits for ${gates.length === 1 ? "phase" : "phases"} ${numbers}`;
+  return `after ${gates.length === 1 ? "phase" : "phases"} ${numbers}`;
 }
 
 const usually = ({ usualMs }: Phase) => (usualMs < 0 ? "" : `usually ${took(usualMs)}`);

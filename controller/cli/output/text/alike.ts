@@ -20,11 +20,7 @@ export function alike<T>(all: readonly T[], key: (one: T) => string): (readonly 
 export const nameOfGroup = ([first = "", ...others]: readonly string[]): string =>
   others.length === 0 ? first : `${first} and ${others.length} other${others.length === 1 ? "" : "s"}`;
 
-/** Replaces a name where it is a whole word, so that texts about different nodes or hosts can be compared. */
-export const maskName = (text: string, name: string, mask: string): string =>
-  text.replaceAll(/[\w.-]*\w/g, (word) => (word === name ? mask : word));
-
-/** "a has X" and "b has X" become "a, b: has X". Texts that begin with no node's name stay as they are. */
+/** "a has X" and "b has X" become "each of a, b has X". Texts that begin with no node's name stay as they are. */
 export function mergeFindings(texts: readonly string[], nodes: readonly string[]): string[] {
   const known = new Set(nodes);
   const findings = texts.map((text) => {

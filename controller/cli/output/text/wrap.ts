@@ -39,6 +39,9 @@ export function clip(text: string, width: number): string {
   return lines.length === 1 ? (lines[0] ?? "") : `${wrap(text, width - 4)[0]} ...`;
 }
 
+/** A block with an empty line above it, unless it is empty. */
+export const apart = (lines: readonly string[]): string[] => (lines.length > 0 ? ["", ...lines] : []);
+
 export function padTo(text: string, width: number): string {
   return text + " ".repeat(Math.max(0, width - textWidth(text)));
 }

@@ -49,12 +49,13 @@ function readFindings(reading: Reading): readonly BootFinding[] {
 
 /**
  * Returns the refusals and warnings of the boot checks. A fault refuses the plan where Muster may reboot the host. A drain counts as
- * permission to reboot, so it is refused if a volume would not be mounted, which can cost data. Any other fault is a warning.
+ * permission to reboot, so it is refused if a volume would not be mounted, which can cost data. Any other fault is a warning,
+ * and so is a mount that could not be checked.
  */
 export function evaluateBootChecks(
   request: PlanRequest,
   phases: readonly PlannedPhase[],
-): { readonly refused: Refusal[]; readonly warnings: string[] } {
+): { readonly refused: Refusal[]; readonly warnings: string[]; readonly unchecked: string[] } {
   const { cluster, definition, options, probing } = request;
   const rebooted = new Set([
     ...(findRebootedNodes(options) ?? []),
@@ -73,12 +74,15 @@ export function evaluateBootChecks(
     if (isRefused) refused.push({ rule: check, message, override: `${check}:${node}`, ...ADVICE[check] });
     else warnings.push(`${message}.`);
   }
+  const unchecked: string[] = [];
   const doubts = findings.filter(({ known }) => !known);
   for (const [says, same] of Map.groupBy(doubts, (doubt) => doubt.says)) {
     const list = (key: "check" | "node") => [...new Set(same.map((doubt) => doubt[key]))].join(", ");
-    warnings.push(`Not checked: ${list("check")} on ${list("node")}: ${says}`);
+    if (same.some(({ check }) => check === "mounted-at-boot"))
+      warnings.push(`Muster cannot tell whether a reboot mounts the volumes of ${list("node")}: ${says}`);
+    else unchecked.push(`Not checked: ${list("check")} on ${list("node")}: ${says}`);
   }
-  return { refused, warnings };
+  return { refused, warnings, unchecked };
 }
 
 /**

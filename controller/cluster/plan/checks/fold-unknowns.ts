@@ -20,8 +20,11 @@ export function foldUnknowns(plan: Plan, describeCall: (host: string) => string)
     isOfSilence(refusal) ? unknown.find(({ node }) => refusal.message.startsWith(`${node}: `)) : undefined;
   const silent = plan.refused.flatMap((refusal) => findSilent(refusal) ?? []);
   const refused = plan.refused.flatMap((refusal) => {
-    const host = findSilent(refusal)?.host;
-    if (host) return { ...refusal, message: `${refusal.message}. ${describeCall(host)}` };
+    const own = findSilent(refusal);
+    if (own) {
+      const message = refusal.message.replace(`; ${describeNoNewResult(own.node)}`, "");
+      return { ...refusal, message: `${message}. ${describeCall(own.host)}` };
+    }
     return !isOfSilence(refusal) && silent.some((node) => isQuoted(refusal.message, node)) ? [] : refusal;
   });
   const isNews = (text: string): boolean => !unknown.some((node) => isQuoted(text, node));

@@ -3,6 +3,7 @@
 import { evaluate } from "../../../../shared/definition/conditions/expression.ts";
 import { isEnabledHere } from "../../../../shared/definition/feature-flags.ts";
 import { sanitize } from "../../../../shared/parsers/sanitize.ts";
+import { PATCH_JOB } from "../drain/drained-nodes.ts";
 import { appliesTo } from "../drain/roll-halves.ts";
 import { type ClusterSnapshot, evaluateState, goalOf } from "../node-states.ts";
 import { type BoundNodes, select } from "../phases/select.ts";
@@ -31,9 +32,10 @@ export function unaskedNotes(
 }
 
 export function planNotes(request: PlanRequest, snapshot: ClusterSnapshot, boundNodes: BoundNodes): string[] {
-  const { definition, cluster } = request;
+  const { definition, cluster, options } = request;
+  const checksBoot = options.job === PATCH_JOB || options.powerOff === true;
   const notes = Object.values(definition.notes)
-    .filter((note) => appliesTo(note, request.verb))
+    .filter((note) => appliesTo(note, request.verb) && !(note.aboutBoot && checksBoot))
     .filter((note) => isEnabledHere(definition, note, cluster.options));
   return notes.flatMap(({ on, says, once }) => {
     const about = select(request.cluster, on, boundNodes).filter(

@@ -47,9 +47,7 @@ export function warnOfUnusedOverrides({
   const used = new Set([TICKET_RULE, ...overridesOf({ overridden }).map(({ rule }) => rule)]);
   return overrides
     .filter((text) => !used.has(parseOverride(text, false).rule))
-    .map(
-      (text) => `No rule asks for --override ${text} now. It counts if a rule of that name comes up during the run.`,
-    );
+    .map((text) => `No rule asks for --override ${text} now. It applies if that rule would pause the run.`);
 }
 
 /** Parses an override of the form RULE or RULE:NODE. */

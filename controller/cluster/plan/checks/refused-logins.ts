@@ -6,6 +6,7 @@ import type { Definition } from "../../../../shared/definition/schema.ts";
 import { listNames } from "../../../../shared/document/nearest.ts";
 import { memoizeLast } from "../../../../shared/memoize-last.ts";
 import type { FailureCode } from "../../../../shared/state/failure-code.ts";
+import { formatCount } from "../../../../shared/text.ts";
 import { findNodeOptions } from "../../observations/node-evaluation.ts";
 import type { ClusterSnapshot } from "../node-states.ts";
 import type { PlanRequest, Refusal } from "../plan-types.ts";
@@ -87,7 +88,7 @@ export function mergeLoginRefusals(
   const merged: Refusal = {
     rule: LOGIN_RULE,
     message: `Muster cannot log in to ${listOnce(logins.map(({ node }) => node))}: ${first.reason}`,
-    passesWhen: `the login in ${first.place} works. Until then Muster cannot check ${listOnce(caused.map(({ rule }) => rule))}`,
+    passesWhen: `the login in ${first.place} works. Until then Muster cannot make ${formatCount(new Set(caused.map(({ rule }) => rule)).size, "check")}`,
     override: isOverridable ? LOGIN_RULE : null,
   };
   return { ...evaluated, refused: [merged, ...others], isRepetition: (text) => findQuoted(text) !== undefined };

@@ -87,13 +87,14 @@ export function evaluateChecks(
   input: Omit<RuleInput, "acted">,
   nodes: readonly PlannedNode[],
   phases: readonly PlannedPhase[],
-): { readonly refused: Refusal[]; readonly warnings: string[] } {
+): { readonly refused: Refusal[]; readonly warnings: string[]; readonly unchecked: string[] } {
   const { request } = input;
   const named = new Set(phases.flatMap((phase) => (issuesCommands(phase) ? phase.nodes : [])));
   const going = nodes.filter(({ node, isNow }) => named.has(node) && isNow !== "stopped");
   const starting = going.length > 0 && phases[0]?.part === "stop" ? nodes : going;
   const refused: Refusal[] = [];
   const warnings: string[] = [];
+  const unchecked: string[] = [];
   for (const check of listChecks(request)) {
     const acted = new Set((check.interrupts ? going : starting).map(({ node }) => node));
     if (acted.size === 0) continue;
@@ -104,12 +105,12 @@ export function evaluateChecks(
       else if (check.effect === "warns") warnings.push(`${refusal.message}.`);
       else
         warnings.push(
-          `${refusal.message}. The stop waits up to ${formatDuration(check.waitsMs)} until ${refusal.passesWhen}, unless you give --override ${refusal.override}.`,
+          `${refusal.message}. The stop waits for that for up to ${formatDuration(check.waitsMs)}, unless you give --override ${refusal.override}.`,
         );
     }
     const unknown = results.filter(({ known }) => !known);
     for (const [why, same] of Map.groupBy(unknown, ({ why }) => why))
-      warnings.push(`Not checked: ${check.name} on ${same.map(({ node }) => node).join(", ")}: ${why}`);
+      unchecked.push(`Not checked: ${check.name} on ${same.map(({ node }) => node).join(", ")}: ${why}`);
   }
-  return { refused, warnings };
+  return { refused, warnings, unchecked };
 }

@@ -83,11 +83,11 @@ function withoutWarnings({ options, cluster, readObservation, reported = [] }: P
     .filter((name) => cluster.nodes.some((node) => node.name === name))
     .map((name) => {
       if (readObservation(name, ROLL_CALL_PROBE).seen)
-        return `${name} is left out: it was checked, and gets no command`;
+        return `${name} is left out. Muster has checked it, and sends it no command.`;
       const runs = reported.some(({ node, isNow }) => node === name && isNow !== "stopped" && isNow !== "unknown");
       return runs
-        ? `${name} is left out, and its agent reports that it runs: it gets no command, and no requirement counts it`
-        : `${name} is left out and taken as down: nothing is done or checked there`;
+        ? `${name} is left out, and its agent reports that it runs. Muster sends it no command, and does not count on it.`
+        : `${name} is left out and taken as down. Muster neither touches nor checks it.`;
     });
 }
 
@@ -128,12 +128,12 @@ function notCaptured({ cluster, definition, readObservation }: PlanRequest): str
 function given(bindings: Readonly<Record<string, PlannedBinding>>): string[] {
   return Object.entries(bindings)
     .filter(([, bound]) => bound.standing === "given")
-    .map(([name, bound]) => `${bound.node} is ${name} according to --leader: no check confirms it.`);
+    .map(([name, bound]) => `${bound.node} is ${name} according to --leader, which no check confirms.`);
 }
 
 function nothingToDo(nodes: readonly PlannedNode[], phases: readonly PlannedPhase[]): string[] {
   const acts = phases.some((phase) => issuesCommands(phase) && phase.nodes.length > 0);
   return acts || nodes.length === 0 || phases.length === 0
     ? []
-    : ["Every node is already in the target state: there is nothing to do."];
+    : ["Every node is already in the target state, so there is nothing to do."];
 }

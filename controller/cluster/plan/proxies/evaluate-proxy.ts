@@ -16,6 +16,8 @@ export interface Assessment {
   readonly passesWhen?: string;
   /** The run leaves this backend alone. */
   readonly isSkipped?: boolean;
+  /** The message only says what could not be checked. */
+  readonly isUnchecked?: boolean;
 }
 
 export interface Switchover {
@@ -59,7 +61,11 @@ export function evaluateDrains(seen: SeenProxy): Assessment[] {
   return backends.flatMap((backend) =>
     listBlockers(seen, backend, "drain").map(({ kind, why }): Assessment => {
       if (kind === "unchecked")
-        return { backend, message: `Not checked: whether ${name} can drain ${backend}, because ${why}` };
+        return {
+          backend,
+          isUnchecked: true,
+          message: `Not checked: whether ${name} can drain ${backend}, because ${why}`,
+        };
       if (kind === "caveat") return { backend, message: `When ${name} drains ${backend}: ${why}` };
       const noticed = "Its clients will lose their connections when a node stops";
       return { backend, isSkipped: true, message: `${name} will not drain ${backend}: ${why}. ${noticed}` };
@@ -115,7 +121,11 @@ function applies(blocker: ProxyObstacle, { proxy }: SeenProxy, { cluster, succes
 function evaluateRoute(name: string, blocker: ProxyObstacle, { successors }: Switchover): Assessment {
   const { backend, kind, why, address, passesWhen = "the proxy's set-up is changed" } = blocker;
   if (kind === "unchecked")
-    return { backend, message: `Not checked: whether ${name} can point ${backend} at the next leader, because ${why}` };
+    return {
+      backend,
+      isUnchecked: true,
+      message: `Not checked: whether ${name} can point ${backend} at the next leader, because ${why}`,
+    };
   if (kind === "caveat") return { backend, message: `When ${name} points ${backend} at the next leader: ${why}` };
   const check = (noticed: string): Assessment => ({
     backend,

@@ -21,6 +21,7 @@ interface ProxySteps {
   readonly proxies: readonly PlannedProxy[];
   readonly refused: readonly Refusal[];
   readonly warnings: readonly string[];
+  readonly unchecked: readonly string[];
   /** True if a pooler that is not known to be unusable will make its clients wait while the leader takes no writes. */
   readonly pausesPooler: boolean;
 }
@@ -46,7 +47,8 @@ export function planProxySteps(
 ): ProxySteps {
   const { cluster, options, verb } = request;
   const observed = usesProxies(verb, options) ? (request.proxies ?? []) : [];
-  if (observed.length === 0) return { phases, proxies: [], refused: [], warnings: [], pausesPooler: false };
+  if (observed.length === 0)
+    return { phases, proxies: [], refused: [], warnings: [], unchecked: [], pausesPooler: false };
   const leftOut = cluster.nodes.flatMap(({ name, host }) => (options.without.includes(name) ? [host] : []));
   const isOptional = ({ proxy: { host } }: ObservedProxy): boolean =>
     onlyStarts(verb) || leftOut.includes(host) || findHostDrain(request, host)?.state === "drained";
@@ -70,10 +72,15 @@ export function planProxySteps(
     proxies: observed.map((one) => recordProxy(evaluateProxy(one, drains, possible), isOptional(one))),
     refused: needed.flatMap((one) => (isOptional(one) ? [] : refuseUnusable(one))),
     warnings: needed.flatMap((one) => [
-      ...one.assessments.flatMap(({ message, passesWhen }) => (passesWhen && !isOptional(one) ? [] : `${message}.`)),
+      ...one.assessments.flatMap(({ message, passesWhen, isUnchecked }) =>
+        isUnchecked || (passesWhen && !isOptional(one)) ? [] : `${message}.`,
+      ),
       ...warnOfLastServers(one, planned),
       ...warnOfProxy(one, request, planned, leader),
     ]),
+    unchecked: needed.flatMap((one) =>
+      one.assessments.flatMap(({ message, isUnchecked }) => (isUnchecked ? `${message}.` : [])),
+    ),
     pausesPooler:
       planned.some(({ proxies }) => proxies?.interrupts) &&
       observed.some((one) => canPause(one) && one.state?.known !== false),

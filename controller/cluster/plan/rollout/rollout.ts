@@ -86,7 +86,7 @@ const listOwnNodes = ({ nodes }: Cluster, options: PlanOptions | null): ClusterN
 export function describeRollout(rollout: PlannedRollout | undefined): string[] {
   const notes: string[] = [];
   if (rollout?.isTrial && rollout.soakMs === 0)
-    notes.push("Each turn is a trial: if a node fails, Muster changes no other node until that one has passed.");
+    notes.push("If a node does not come back healthy, Muster changes no other node until it does.");
   if (rollout?.checks.length)
     notes.push(
       `These site checks must pass before a node goes down, and throughout a soak: ${rollout.checks.join(", ")}.`,

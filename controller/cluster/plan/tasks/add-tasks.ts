@@ -4,7 +4,7 @@ import { hash } from "node:crypto";
 import type { ClusterNode } from "../../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../../shared/document/nearest.ts";
 import { formatTaskAction, nameTask } from "../../../../shared/tasks.ts";
-import { capitalize, formatArgv } from "../../../../shared/text.ts";
+import { formatArgv, maskName } from "../../../../shared/text.ts";
 import { applyOverrides, overridesOf } from "../checks/overrides.ts";
 import { readStepOrigin } from "../origin.ts";
 import { findTask } from "../phase-kinds.ts";
@@ -234,12 +234,24 @@ function warnOfCanary({ rollout }: Plan, tasks: readonly PlannedTask[]): string[
     );
 }
 
+/** Commands that differ only in the name of their node share a sentence, with NODE for that name. */
 function describeCommands(task: PlannedTask): string[] {
-  return task.commands.map(({ nodes, argv, user, hasUndo, digest, login }) => {
-    const title = capitalize(nameTask(task));
-    if (digest === "") return `${title}: only the hosts know its command, and whether it runs once or for each node.`;
-    const undo = hasUndo || task.isUndo ? "" : "; it has no undo";
-    return `${title}, ${task.isOnce ? "once on" : "for"} ${listNames(nodes)}, as ${user || "the agent's user (normally root)"}${login ? " in a login shell" : ""}${undo}: ${formatArgv(argv)}`;
+  const title = `The ${nameTask(task)}`;
+  const mask = ({ nodes: [node = ""], argv }: PlannedTask["commands"][number]): string =>
+    maskName(formatArgv(argv), node, "NODE");
+  const alike = Map.groupBy(task.commands, (one) =>
+    one.nodes.length === 1 ? JSON.stringify([mask(one), one.user, one.login, one.hasUndo, one.digest === ""]) : one,
+  );
+  return [...alike.values()].flatMap(([first, ...others]) => {
+    if (!first) return [];
+    const { argv, user, hasUndo, digest, login } = first;
+    if (digest === "")
+      return `Only the hosts know the command of the ${nameTask(task)}, and whether it runs once or for each node.`;
+    const command = others.length > 0 ? mask(first) : formatArgv(argv);
+    const nodes = listNames([first, ...others].flatMap((one) => one.nodes));
+    const how = `as ${user || "the agent's user (normally root)"}${login ? " in a login shell" : ""}`;
+    const undo = hasUndo || task.isUndo ? "" : " It has no undo.";
+    return `${title} runs \`${command}\` ${task.isOnce ? "once on" : "for"} ${nodes}, ${how}.${undo}`;
   });
 }
 

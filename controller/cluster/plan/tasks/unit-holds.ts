@@ -41,9 +41,9 @@ export function describeHolds(
     // An offline plan has asked no host.
     if (task.commands.some(({ digest }) => digest === "")) continue;
     for (const [why, same] of Map.groupBy(nodes, (node) => whyNotHeld(request, task, node, ask))) {
-      const whose = `${listNames(same)} during the ${nameTask(task)}`;
-      if (why === null) notes.push(`Nothing else can start the unit of ${whose}, or while that is unfinished.`);
-      else warnings.push(`Muster cannot prevent a start of ${whose}: ${why}.`);
+      const [names, what] = [listNames(same), nameTask(task)];
+      if (why === null) notes.push(`Nothing can start the unit of ${names} until the ${what} is finished there.`);
+      else warnings.push(`Muster cannot prevent a start of ${names} during the ${what}, because ${why}.`);
     }
   }
   return { notes, warnings };
@@ -57,9 +57,9 @@ function whyNotHeld(
 ): string | null {
   const { host, roles } = nodeNamed(cluster, name);
   const overrides = options.overrides.map((text) => parseOverride(text, false));
-  if (mayStartServer(task, name, overrides)) return "it is allowed to start the server";
+  if (mayStartServer(task, name, overrides)) return "the task is allowed to start the server";
   if (options.manual) return "a manual run sends no command that would block a unit";
-  if (listHeldUnits(definition, roles).length === 0) return `Muster knows no unit that starts ${definition.title}`;
-  if (options.without.includes(name)) return "it is left out";
+  if (listHeldUnits(definition, roles).length === 0) return `it knows no unit that starts ${definition.title}`;
+  if (options.without.includes(name)) return "the run leaves that node out";
   return ask(host, formatTaskAction(task)).canHold ? null : "that needs an upgraded agent with the runner systemd";
 }

@@ -18,7 +18,7 @@ import { describeUndeclared } from "../../observations/layout/differences.ts";
 import type { ListedMember } from "../../observations/layout/read-layout.ts";
 import { refuseDifference } from "../checks/layout-refusals.ts";
 import { isHurried, readStepOrigin } from "../origin.ts";
-import type { PlanRequest, Refusal } from "../plan-types.ts";
+import type { PlanRequest, Refusal, RiskWarning } from "../plan-types.ts";
 import { listPhaseNodes } from "../tasks/task-phases.ts";
 import { findHostDrain } from "../unfinished/unfinished.ts";
 import { CANNOT_FINISH, type DeadEnd } from "./dead-ends.ts";
@@ -31,6 +31,7 @@ export const OUT_OF_ORDER = "out-of-order";
 export interface OrderFindings {
   readonly refused: readonly Refusal[];
   readonly warnings: readonly string[];
+  readonly risks: readonly RiskWarning[];
   /** The members that the run may go ahead of without asking again. */
   readonly goesAheadOf: readonly string[];
   /** The left-out nodes that keep running during the plan's stop. */
@@ -76,14 +77,16 @@ export function evaluateOrder(plan: PlanToWalk, undeclared: readonly ListedMembe
   );
   // A silent node is taken as down. That it might still run is only worth a warning where data is at stake.
   const ofSilent = tell.filter((one) => !told.includes(one) && one.risk.losesData);
+  const risks = warnOfRisks([...told, ...covered, ...ofSilent, ...ofAbsence]);
   return {
     spared: excludedRunning,
     refused,
+    risks,
     warnings: [
       ...excludedRunning.map(
         (name) => `${name} is UP, and keeps running while the others stop. Do not power its host off.`,
       ),
-      ...warnOfRisks([...told, ...covered, ...ofSilent, ...ofAbsence]),
+      ...risks.map(({ warning }) => warning),
     ],
     goesAheadOf: [...new Set([...told.map(({ by }) => by), ...left])],
   };
@@ -155,11 +158,14 @@ function describeCost(costs: readonly Cost[]): string {
   return `in a ${costs[0]?.move} without ${names}, ${costs[0]?.risk.says}`;
 }
 
-function warnOfRisks(costs: readonly Cost[]): string[] {
+function warnOfRisks(costs: readonly Cost[]): RiskWarning[] {
   const explained = new Set(costs.flatMap(({ by, risk }) => (risk.name === AHEAD_OF_ORDER ? [] : by)));
   const told = costs.filter(({ by, risk }) => risk.name !== AHEAD_OF_ORDER || !explained.has(by));
   const byRisk = Map.groupBy(told, ({ move, risk }) => `${move} ${risk.name}`);
-  return [...byRisk.values()].map((same) => `Risk of ${same[0]?.risk.name}: ${describeCost(same)}.`);
+  return [...byRisk.values()].map((same) => ({
+    name: same[0]?.risk.name ?? "",
+    warning: `Risk: ${describeCost(same)}.`,
+  }));
 }
 
 function refuseMove({ request, snapshot }: PlanToWalk, undeclared: readonly ListedMember[], verdict: Verdict): Refusal {

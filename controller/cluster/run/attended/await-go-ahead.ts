@@ -51,12 +51,16 @@ export function awaitGoAhead(run: Run, input: DecisionInput, own: Decision): Dec
     (one, at) =>
       at > (index ?? 0) && plan.turn !== undefined && one.plan.turn === plan.turn && issuesCommands(one.plan),
   );
-  const actions = [plan, ...later.map((one) => one.plan)].map(({ action }) => action).join(", then ");
-  const reason = `the phase "${plan.name}" waits for your go-ahead to run ${actions} for ${shortList(nodes)}${unasked}`;
+  const rest = later.length > 0 ? ", which also covers the rest of this turn" : "";
+  const reason = `the phase "${plan.name}" waits for your go-ahead for ${shortList(nodes)}${rest}${unasked}`;
+  // A serial or staggered phase issues only its first command now, and the go-ahead covers those of its other nodes too.
+  const due = new Set(issued.map(({ node }) => node));
+  const following = nodes.filter((node) => !due.has(node)).slice(0, Math.max(0, MAX_SHOWN - due.size));
   const commands = [
     ...issued
       .slice(0, MAX_SHOWN)
       .flatMap(({ id, action, parameters = {} }) => typeCommand(run, input, getActingNode(id), action, parameters)),
+    ...typePlannedCommands(run, input, { ...plan, nodes: following }).slice(0, MAX_SHOWN),
     ...later.flatMap((one) => typePlannedCommands(run, input, one.plan).slice(0, MAX_SHOWN)),
   ];
   const covers = later.map((one) => run.phases.indexOf(one));

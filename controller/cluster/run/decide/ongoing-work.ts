@@ -1,5 +1,5 @@
 /**
- * What continues on the hosts while a run is paused: Muster starts nothing, but the timeouts of systemd still run. If
+ * What continues on the hosts, also while a run is paused: Muster starts nothing, but the timeouts of systemd still run. If
  * that cannot be observed it is reported as unknown, never as idle. Pure.
  */
 import { inOneUnit } from "../../../../shared/duration-text.ts";
@@ -18,9 +18,25 @@ export interface OngoingWork {
 }
 
 /** Lists the work that continues on the run's nodes. `wallMs` is the current time on the clock of the journal. */
-export function ongoingWork(run: Run, input: DecisionInput, wallMs: number): OngoingWork[] {
+export const ongoingWork = (run: Run, input: DecisionInput, wallMs: number): OngoingWork[] =>
+  listWork(
+    run,
+    input,
+    run.cluster.nodes.map(({ name }) => name),
+    wallMs,
+  );
+
+/** Lists the work of the current phase that a host will end by force, unless it finishes in time. */
+export function listCountdowns(run: Run, input: DecisionInput, wallMs: number): OngoingWork[] {
+  const phase = currentPhase(run)?.phase;
+  if (!phase || !input.definition.actions[phase.plan.action]?.cutOff) return [];
+  const nodes = [...phase.steps.keys()].filter((node) => isUnfinished(run, node));
+  return listWork(run, input, nodes, wallMs).filter(({ leftMs }) => leftMs !== null);
+}
+
+function listWork(run: Run, input: DecisionInput, nodes: readonly string[], wallMs: number): OngoingWork[] {
   const left = new Set([...run.plan.without, ...skippedIn(run)]);
-  return run.cluster.nodes.flatMap(({ name: node }): OngoingWork[] => {
+  return nodes.flatMap((node): OngoingWork[] => {
     if (left.has(node) || isOnDeadHost(run, node)) return [];
     const moving = movingNow(run, input, node);
     if (!moving) return [];

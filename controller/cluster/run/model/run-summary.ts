@@ -170,9 +170,7 @@ function nameCulprit(run: Run): string {
   const pause = findFailure(run);
   if (!pause) return "";
   const quote = findQuotedError({ ...run, status: pause })?.quote ?? "";
-  const cause = pause.reason.split(". ")[0]?.replace(`${pause.node} needs help: `, "");
-  // The reason of a task's failure names its node.
-  return `${currentPhase(run)?.phase.plan.kind === "task" ? "" : `${pause.node} failed: `}${cause}${quote}`;
+  return `${pause.reason.split(". ")[0]}${quote}`;
 }
 
 /** What the last check observed of the whole cluster, if one node reports it. */
@@ -268,7 +266,7 @@ function readReachedStates(run: Run, definition: Definition, shows: Shows): Map<
 function stands(run: Run, definition: Definition, shows: Shows): string {
   const states = readReachedStates(run, definition, shows);
   for (const [node, state] of states)
-    if (state === "not touched" && run.issued.has(node)) states.set(node, "not stopped");
+    if (state === "not touched" && run.issued.has(node)) states.set(node, "prepared, but not stopped");
   // A turn may end with a command that has no goal, and the nodes of a group with different ones.
   for (const { nodes, phases } of listRunTurns(run))
     if (
@@ -280,7 +278,7 @@ function stands(run: Run, definition: Definition, shows: Shows): string {
   // A node may have gone down since its turn.
   for (const [node, state] of states)
     if (state === "up" && stopped && shows(node, stopped)) states.set(node, "stopped");
-  for (const { command } of listPending(run)) states.set(command.node, `${command.action} shown, its result not seen`);
+  for (const { command } of listPending(run)) states.set(command.node, "not verified after the command that was shown");
   const failure = findFailure(run);
   const failed = new Set(Object.entries(run.trials).flatMap(([node, { is }]) => (is === "failed" ? node : [])));
   if (failure?.node && failure.rule === "hopeless") failed.add(failure.node);
@@ -301,10 +299,10 @@ function stateAfter(phase: RunPhase, step: Step | undefined, definition: Definit
       return null;
     case "open":
     case "overruled":
-      return `${phase.plan.action} not verified`;
+      return "not verified";
     case "ended": {
       const wentWell = step.ended.outcome === "exited" && step.ended.code === 0;
-      return `${phase.plan.action} not verified${wentWell ? ", may still be in progress" : ""}`;
+      return `not verified${wentWell ? ", and its work may still be in progress" : ""}`;
     }
     case "already":
     case "seen":

@@ -32,10 +32,10 @@ export function append(
 }
 
 export function waitUntilSeen(context: Context, evaluation: NodeEvaluation): StepDecision {
-  const { run, view: input, phase, node } = context;
+  const { run, view: input, node } = context;
   const evidence = truncateEvidence(evaluation.verdict.evidence);
   if (!isUnseenTooLong(context))
-    return idle(input, `Checking ${node} before ${phase.plan.action}: ${evidence}.`, [evaluation.probeRequest]);
+    return idle(input, `Checking ${node} before its command: ${evidence}.`, [evaluation.probeRequest]);
   const down = findStoppedReporter(run, input, evaluation);
   const why = down ? ` while the ${down.roles[0]} ${down.name} is down` : `, so it is not touched: ${evidence}`;
   return pausing(context, "unseen", `${node} cannot be checked${why}`);

@@ -28,7 +28,7 @@ export function offerUndo(run: Run, input: DecisionInput, versionChanges?: reado
       does: `end the run, and undo ${tasks} on ${nodes}`,
       ...askFor({ do: "undo", target: run.id }),
       follows:
-        "its plan is shown first; the nodes restart in turns if they can. Going back to an older release can lose data",
+        "you see the plan of the undo first. The nodes restart one at a time if they can. Going back to an older release can lose data",
       risks: ["downgrade"],
     },
   ];

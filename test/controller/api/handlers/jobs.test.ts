@@ -65,7 +65,7 @@ it("a paused order needs a person, with the command for details and every choice
   expect(statusView(orchestrator, "bi-prod", WALL).attention).toContainEqual(
     expect.objectContaining({
       ...{ cluster: "bi-prod", reason: "order-paused", command: "muster why order.7" },
-      message: `order.7 paused for 30 s: ${reason}`,
+      message: `order.7 has been paused for 30 s: ${reason}`,
     }),
   );
   const view = jobView(orchestrator, paused, WALL);

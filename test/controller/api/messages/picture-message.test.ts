@@ -46,7 +46,7 @@ test.each([
   [2, 1, "Unknown", "unknown"],
   [1, 1, "Too few are healthy", "bad"],
 ])("says of %i healthy and %i unknown nodes, where 3 are needed: %s", (healthy, unknown, text, tone) => {
-  expect(describeSpare({ healthy, unknown, needed: 3 })).toEqual({ text, tone });
+  expect(describeSpare({ healthy, unknown, needed: 3 })).toMatchObject({ text, tone });
 });
 
 test.each([

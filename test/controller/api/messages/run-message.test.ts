@@ -317,7 +317,7 @@ test("a phase that takes more than twice its typical duration is mentioned in th
     runView(record(now), fleetOf(upWorld(), {}), { now: NOW, wallMs: beganAtMs + ms }, [summarizeRun(earlier)])
       .sentence;
   expect(saidAfter(119_000)).not.toContain("twice");
-  expect(saidAfter(121_000)).toContain("more than twice as long as it usually does here (1m)");
+  expect(saidAfter(121_000)).toContain("more than twice as long as it usually does here (1 min)");
   expect(saidAfter(119_000)).not.toContain("Check the database");
   expect(saidAfter(121_000)).toContain("Check the database's processes and log on bi-04");
 });

@@ -206,7 +206,7 @@ describe("needs a person", () => {
     };
     orchestrator.records = [record(runOf(planned("stop"), [paused]))];
     expect(statusOf(orchestrator).attention).toEqual([
-      ["bi-prod.42 paused for 59 s: the leader has changed", "muster why bi-prod"],
+      ["bi-prod.42 has been paused for 59 s. The leader has changed.", "muster why bi-prod"],
     ]);
   });
 

@@ -45,11 +45,11 @@ it("prints a line when a command starts or fails, a node is verified or a phase 
     progress.show(viewOf(steps));
   progress.show(viewOf([verified, stepOf("b", "seen")], "", "done"));
   expect(lines.map((line) => line.replace("00:00:00Z bi-prod.42 phase=1/1 ", ""))).toEqual([
-    "done=0/2 a=commanded | Query engines: running stop on a.",
+    "done=0/2 a=commanded | Query engines: running the command on a.",
     "done=1/2 b=looking | Query engines: 1 of 2 nodes done.",
-    "done=1/2 b=commanded | Query engines: running stop on b.",
-    "done=1/2 b=ended:exited-1 | Query engines: stop did not succeed on b.",
-    "done=1/2 b=commanded | Query engines: running stop on b.",
+    "done=1/2 b=commanded | Query engines: running the command on b.",
+    "done=1/2 b=ended:exited-1 | Query engines: the command did not succeed on b.",
+    "done=1/2 b=commanded | Query engines: running the command on b.",
     "done=2/2 | Query engines: done in 0:12.",
   ]);
 });

@@ -39,7 +39,7 @@ describe("stop without a terminal", () => {
     ]);
     expect(ran.exit).toBe(0);
     expect(ran.stdout).toMatch(
-      /^\d\d:\d\d:\d\dZ bi-prod\.42 phase=1\/1 done=0\/1 bi-04=commanded \| Query engines: running stop on bi-04\.$/m,
+      /^\d\d:\d\d:\d\dZ bi-prod\.42 phase=1\/1 done=0\/1 bi-04=commanded \| Query engines: running the command on bi-04\.$/m,
     );
     expect(ran.stdout.trimEnd().split("\n").at(-1)).toBe("SAFE TO POWER OFF: 5/5");
     const start = fleet.asked.find(([method]) => method === "StartRun")?.[1];

@@ -108,7 +108,7 @@ describe("start", () => {
     const made = planned("start", upWorld(), { clusterRecord: confirmed });
     expect(made.refused).toEqual([]);
     expect(orderOf(made)).toEqual([]);
-    expect(made.warnings).toContain("Every node is already in the target state: there is nothing to do.");
+    expect(made.warnings).toContain("Every node is already in the target state, so there is nothing to do.");
   });
 });
 

@@ -126,7 +126,7 @@ describe("stop of a healthy cluster", () => {
     const made = planned("stop", stoppedWorld());
     expect(made.refused).toEqual([]);
     expect(made.phases.slice(1).flatMap((phase) => phase.nodes)).toEqual([]);
-    expect(made.warnings).toContain("Every node is already in the target state: there is nothing to do.");
+    expect(made.warnings).toContain("Every node is already in the target state, so there is nothing to do.");
   });
 });
 

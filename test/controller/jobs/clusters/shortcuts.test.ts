@@ -36,7 +36,9 @@ test("SingleStore takes its snapshot only if earlier runs leave time for it", as
 test("Ocient is killed in place of its quiesce, unless the command line asks for the quiesce", async () => {
   const { exits, commands } = await openCli(ocientScene({ text: `${OC_ONE}options: { graceful: true }\n` }).fleet);
   expect(await exits(0, "plan stop --all --within 8m --graceful")).not.toContain("shortcut kill");
-  expect(await exits(0, "stop --all --within 8m --yes")).toContain("takes the shortcut kill: SIGKILL");
+  expect(await exits(0, "stop --all --within 8m --yes")).toContain(
+    "takes the shortcut kill: nodes are stopped with SIGKILL",
+  );
   expect(commands().join()).toContain("kill-rolehostd");
   for (const bad of [
     "stop --within 8",

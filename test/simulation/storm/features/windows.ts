@@ -18,7 +18,7 @@ const HOUR_MS = 3_600_000;
 /** A pause says so, and so does a plan that only the window refuses and that names no other step. */
 const asksForWindow = (screen: string): boolean =>
   screen.includes("Resume when the next window opens") ||
-  (/^REFUSED by 1 rule.*\n {2}window .*Passes when that window is open/m.test(screen) && !readAdvice(screen));
+  (/^REFUSED by 1 rule\n.*\n +Passes when that window is open/m.test(screen) && !readAdvice(screen));
 
 export const windows: Feature = {
   chance: 0.35,

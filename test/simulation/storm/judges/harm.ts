@@ -74,7 +74,7 @@ export class HarmJudge {
     return {
       ...{ log, cluster, atMs: stage.clock.nowMs },
       away: [...plan.without, ...(plan.drained ?? []), ...real.filter(isOnOtherDrain)],
-      told: readToldCosts(plan.warnings, world.findCluster(real[0] ?? "").definition),
+      told: readToldCosts(plan, world.findCluster(real[0] ?? "").definition),
       shortcuts: this.#deadlines.get(parentJob?.id ?? "")?.clusters[cluster]?.shortcuts.map(({ name }) => name),
       undeclared: real.filter((name) => !plan.nodes.some(({ node }) => node === name)),
       wasStopping: real.filter((node) => stage.clock.nowMs - (this.#stoppedMs.get(node) ?? -Infinity) < LINGERS_MS),

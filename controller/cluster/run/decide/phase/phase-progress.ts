@@ -74,7 +74,7 @@ export function advancePhase(run: Run, input: DecisionInput, index: number): Dec
   const first = decider.listFirst?.(run, phase, decided, phase.plan) ?? [];
   if (first.length > 0) return together(run, at, phase, index, first);
   if (!enough) return withFollowUp(run, at, index, decided, together);
-  const sentence = decided.effects.some(isPause) ? decided.sentence : `${decided.sentence} Needed: ${enough.missing}.`;
+  const sentence = decided.effects.some(isPause) ? decided.sentence : `${decided.sentence} Needed: ${enough.needed}.`;
   return { ...decided, sentence, effects: [...decided.effects, ...enough.probeRequests] };
 }
 

@@ -28,6 +28,8 @@ export interface PhaseQuorum {
   readonly ends: Decision | null;
   /** What is missing, for display. */
   readonly missing: string;
+  /** The same without the nodes' evidence, for a sentence that has quoted it. */
+  readonly needed: string;
   readonly probeRequests: readonly Effect[];
 }
 
@@ -40,15 +42,20 @@ export function phaseQuorum(run: Run, input: DecisionInput, phase: RunPhase, ind
   const seen = names.map((name) => ({ name, ...observedRequirement(run, input, name, null) }));
   const short = seen.filter(({ holds }) => holds !== "yes");
   const awaited = short.filter(({ name }) => !(phase.plan.held && isWaived(run, phase, name)));
+  const describe = (name: string): string => input.definition.requirements[name]?.says ?? name;
+  const results = phase.remedies.flatMap(({ command, ended }) => (ended ? [] : [`the result of ${command}`]));
   const missing = [
-    ...awaited.map(
-      ({ name, evidence }) =>
-        `${input.definition.requirements[name]?.says ?? name} (${shortenText(evidence, MAX_CHARACTERS)})`,
+    ...awaited.map(({ name, evidence }) => `${describe(name)} (${shortenText(evidence, MAX_CHARACTERS)})`),
+    ...results,
+  ].join("; ");
+  const needed = [
+    ...awaited.map(({ name, showing, needed: count }) =>
+      count === null ? describe(name) : `${describe(name)} (${showing.length} of ${count} so far)`,
     ),
-    ...phase.remedies.flatMap(({ command, ended }) => (ended ? [] : [`the result of ${command}`])),
+    ...results,
   ].join("; ");
   if (missing !== "")
-    return { ends: null, missing, probeRequests: awaited.flatMap(({ probeRequests }) => probeRequests) };
+    return { ends: null, missing, needed, probeRequests: awaited.flatMap(({ probeRequests }) => probeRequests) };
   const { name, gate } = phase.plan;
   const isMet = short.length === 0;
   const sentence = isMet
@@ -61,6 +68,7 @@ export function phaseQuorum(run: Run, input: DecisionInput, phase: RunPhase, ind
   return {
     ends: { sentence, timers: input.timers, effects: events.map((event) => ({ do: "append", event })) },
     missing,
+    needed,
     probeRequests: [],
   };
 }

@@ -87,7 +87,7 @@ function startSeen(run: Run, input: DecisionInput, phase: RunPhase, index: numbe
   // A plan that compares the copies after their start promises no particular node: the rest join whichever node leads the same data.
   const follows = phase.plan.part === "start" && isReadAfterStart(input, seen.binding);
   if (expected && differs(follows ? { ...expected, node: seen.node } : expected, seen)) {
-    const reason = `the ${seen.binding} has changed: planned ${describeBound(expected)}, now ${describeBound(seen)}`;
+    const reason = `the ${seen.binding} has changed from ${describeBound(expected)} to ${describeBound(seen)}`;
     return pause(input, "roles-changed", reason, seen.node, seen);
   }
   const describeBlocked = follows ? null : checkCopies(run, input, phase, true);

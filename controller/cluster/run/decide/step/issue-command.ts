@@ -63,10 +63,10 @@ export function issueCommand(run: Run, input: DecisionInput, phase: RunPhase, at
   const listing: UnstampedEvent[] = phase.plan.held
     ? [{ type: "held-listed", phase: index, node, held: listedWork }]
     : [];
-  const about = value === undefined ? "" : ` ${value}`;
+  const about = value === undefined ? "" : ` for ${value}`;
   return {
     is: "issues",
-    says: `Running ${action}${about} on ${acting}${acting === node ? "" : ` for ${node}`}.`,
+    says: `Running the command${about} on ${acting}${acting === node ? "" : ` for ${node}`}.`,
     events: [...(next?.lost ?? []), ...owing(run, input, node, action, value), ...listing, issued],
   };
 }

@@ -92,9 +92,9 @@ function ahead(context: Context, step: Step & { is: "ahead" }, guard: StepGuard)
           return pausing(
             context,
             "unseen",
-            `unknown whether ${node} is already starting or stopping, so it is not touched`,
+            `it is unknown whether ${node} is already starting or stopping, so it is not touched`,
           );
-        return idle(input, `Checking ${node} before ${phase.plan.action}.`, [evaluation.probeRequest]);
+        return idle(input, `Checking ${node} before its command.`, [evaluation.probeRequest]);
       }
       if (moving === "yes") {
         if (overdue(context))
@@ -147,14 +147,14 @@ function waitForCommand(context: Context, step: Step & { is: "open" }): StepDeci
     return pausingWithError(
       context,
       "deadline",
-      `${phase.plan.action} is still running on ${place} after ${waited(context)}`,
+      `the command is still running on ${place} after ${waited(context)}`,
       findUnderwayAdvice(context),
     );
   const says = () => {
     const expectedMs = input.definition.actions[phase.plan.action]?.expected ?? 0;
     const isPast = expectedMs > 0 && waitedOf(context) > expectedMs;
     const past = isPast ? `, longer than the expected ${formatDuration(Math.ceil(expectedMs / input.speed))}` : "";
-    return `Running ${phase.plan.action} on ${place} for ${waited(context)}${past}${seenSoFar(context)}.`;
+    return `The command has been running on ${place} for ${waited(context)}${past}.${seenSoFar(context)}`;
   };
   return continuePause(context) ?? whileRestarting(context, (at) => waitForNode(at, says));
 }
@@ -166,7 +166,7 @@ function findUnderwayAdvice({ view: { definition }, phase }: Context): string | 
 
 function seenSoFar({ run, view: input, phase, node }: Context): string {
   if (phase.plan.until === null) return "";
-  return `; last seen: ${truncateEvidence(evaluateNode(run, input, node, phase.plan.until, 0).verdict.evidence)}`;
+  return ` Last seen: ${truncateEvidence(evaluateNode(run, input, node, phase.plan.until, 0).verdict.evidence)}.`;
 }
 
 function afterCommand(context: Context, ended: Ended, node: string): StepDecision {

@@ -92,7 +92,7 @@ describe("a plan's screen", () => {
     );
     expect(screen).toContain("the leader goes last of the copies");
     expect(screen).toContain("Step timeout: 10 min");
-    expect(screen).toContain("bi-05 partial: engine FATAL");
+    expect(screen).toContain("bi-05 is only partly up: engine FATAL");
     expect(screen).toContain("oldest check 1.8 s");
   });
 
@@ -107,7 +107,9 @@ describe("a plan's screen", () => {
 
   it("is repeated in one sentence with its main warning, for the line above the question", () => {
     const [summary, warning] = summaryLines(fullPlan, { width: 200, colour: false });
-    expect(summary).toBe("STOP bi-prod, 2 nodes: Query engines (bi-05), Leader (bi-02). No time estimate yet.");
+    expect(summary).toBe(
+      "STOP bi-prod, 2 nodes: Query engines (bi-05), Leader (bi-02). There is no time estimate yet, because Muster has not done this here before.",
+    );
     expect(warning).toMatch(/^! {2}Until the next start, every query fails/);
   });
 
@@ -140,9 +142,9 @@ describe("a plan's screen", () => {
       },
     ];
     const text = renderPlan({ ...fullPlan, refused }, [], WIDE);
-    expect(text).toContain("REFUSED by 2 rules · exit 3");
+    expect(text).toContain("REFUSED by 2 rules");
     expect(text).toContain("Passes when it is at or under the limit.");
-    expect(text).toContain("or: --override replica-lag:bi-03 (recorded with your name)");
+    expect(text).toContain("add --override replica-lag:bi-03, which is recorded with your name.");
     expect(text).toContain("\n    This cannot be overridden.");
   });
 
@@ -152,7 +154,7 @@ describe("a plan's screen", () => {
       { rule: "no-procedure", message, passesWhen: "the vendor publishes one", override: "", risk: "", accepts: "" },
     ];
     const plan = { ...fullPlan, refused };
-    expect(renderPlan(plan, [], WIDE)).toContain("no-procedure  there is no roll: use restart. Passes when");
+    expect(renderPlan(plan, [], WIDE)).toContain("no-procedure  There is no roll: use restart.\n    Passes when");
     const none = { overrides: [], without: [], leader: null };
     expect(nextSteps(plan, none).join("\n")).toContain("by hand");
     expect(nextSteps({ ...plan, phases: [] }, none)).toEqual(["", `Plan ${plan.id}. Nothing was executed.`]);
@@ -163,6 +165,6 @@ describe("a plan's screen", () => {
     expect(widest(narrow)).toBeLessThanOrEqual(width);
     const words = (text: string) => new Set(text.split(/[\s]+/));
     const shown = words(narrow);
-    for (const word of ["atscale_stop", "bi-04", "partial", "FATAL", "copies"]) expect(shown).toContain(word);
+    for (const word of ["atscale_stop", "bi-04", "partial", "FATAL.", "copies"]) expect(shown).toContain(word);
   });
 });

@@ -41,7 +41,7 @@ describe("a run's tree", () => {
     expect(text).toMatch(/^▶ 1 Query engines +1\/2 +for 0:12$/m);
     expect(text).toContain("bi-04  verified · 0 services · checked 2 s ago");
     expect(text).toContain("bi-05  command running · checked 1 s ago · engine STOPPING");
-    expect(text).toContain("· 2 Leader  bi-02");
+    expect(text).toMatch(/· 2 Leader +bi-02/);
     expect(text).toContain("Waiting for bi-04.");
     expect(text).toContain("Ctrl-C detaches, the run continues · muster pause bi-prod · muster why bi-prod");
   });
@@ -114,7 +114,7 @@ describe("explaining a run", () => {
     expect(text).toContain("  | cannot stop: disk full");
     expect(text).toMatch(/1 run the command on bi-04 once more +muster retry bi-prod\.42 bi-04/);
     expect(text).toMatch(/2 leave it here +muster abort bi-prod\.42/);
-    expect(text).toContain("3 leave it paused; checks continue");
+    expect(text).toContain("3 leave it paused");
   });
 
   it("that has ended shows its summary", () => {
@@ -231,7 +231,7 @@ describe("the status", () => {
 
   it("has a row a cluster, what needs a person with the next command, and the debts", () => {
     const text = renderStatus(status, false, WIDE);
-    expect(text).toMatch(/^bi-prod +AtScale +partial +3\/5 +leader bi-03 +\.42 PAUSED 3 min +2 s$/m);
+    expect(text).toMatch(/^bi-prod +AtScale +partial +3\/5 +leader bi-03 +PAUSED 3 min +2 s$/m);
     expect(text).toMatch(/Needs a person\n +bi-prod +CRITICAL: leader changed bi-02 -> bi-03\n +muster why bi-prod/);
     expect(text).toContain("bi-02: autostart off (run bi-prod.30, 2026-10-14 22:04:11Z)");
   });

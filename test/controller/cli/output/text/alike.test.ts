@@ -114,8 +114,8 @@ test("nodes with the same note or refusal share it, and each keeps its override"
   const nodes = ["a", "b", "c"].flatMap((name) => (node ? { ...node, node: name } : []));
   const notes = ["a starts at boot", "b has no backup", "c starts at boot"];
   const screen = renderPlan(planOf({ nodes, notes, refused: [lagging("a", 9), lagging("b", 9)] }), [], STYLE);
-  expect(screen).toMatch(/each of a, c starts at boot\n +b has no backup/);
-  expect(screen).toMatch(/lag +each of a, b is 9 MB behind.*\n +or: --override lag:a --override lag:b /);
+  expect(screen).toMatch(/Each of a, c starts at boot\.\n +b has no backup/);
+  expect(screen).toMatch(/Each of a, b is 9 MB behind.*\n.*\n.*add --override lag:a --override lag:b,/);
   const differing = renderPlan(planOf({ nodes, refused: [lagging("a", 9), lagging("b", 7)] }), [], STYLE);
   expect(differing).toMatch(/a is 9 MB behind[\s\S]*b is 7 MB behind/);
 });

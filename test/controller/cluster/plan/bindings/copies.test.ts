@@ -117,7 +117,9 @@ describe("a node that is behind", () => {
   test("is refused as leader, naming the one to choose, and an override that says what may be lost", () => {
     const made = planned("start", world, { options: options({ leader: "bi-02" }) });
     expect(rules(made)).toEqual(["leader-behind"]);
-    expect(screen(made)).toMatch(/Passes when .*--leader bi-03\..*\n.*--override leader-behind:bi-03 +\(may lose rows/);
+    expect(screen(made)).toMatch(
+      /Passes when .*--leader bi-03\..*\n.*--override leader-behind:bi-03,.* That may lose rows/,
+    );
     expect(made.refused[0]?.message).toContain("bi-03 is ahead of bi-02");
     const overridden = options({ leader: "bi-02", overrides: ["leader-behind:bi-03"] });
     expect(orderOf(planned("start", world, { options: overridden }))).toContain("start: Leader: bi-02");

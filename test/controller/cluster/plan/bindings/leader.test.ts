@@ -20,7 +20,7 @@ describe("who leads", () => {
     const passed = planned("stop", world, { options: options({ leader: "bi-03", overrides: ["no-leader"] }) });
     expect(rules(passed)).not.toContain("no-leader");
     expect(orderOf(passed).slice(1, 3)).toEqual(["stop: Engine replicas: bi-02", "stop: Leader: bi-03"]);
-    expect(passed.warnings).toContain("bi-03 is leader according to --leader: no check confirms it.");
+    expect(passed.warnings).toContain("bi-03 is leader according to --leader, which no check confirms.");
   });
 
   test("naming a leader is not enough if the listing shows none", () => {

@@ -31,7 +31,9 @@ function judgeStop(verb: string, some: Partial<PlanOptions>, value: object = { b
   const request = { verb: readVerb(verb), options: options({ hosts: ["bi-02"], ...some }) };
   const ofRun = getKind(JOB_KINDS, request).selectRunOptions(request, clusterOf());
   const { refused, warnings } = planned("stop", {}, { readObservation, options: ofRun });
-  return [...refused.map(({ override }) => `refused: ${override}`), ...warnings].filter((text) => /at.boot/.test(text));
+  return [...refused.map(({ override }) => `refused: ${override}`), ...warnings].filter((text) =>
+    /at.boot|a reboot/.test(text),
+  );
 }
 
 test("a volume that nothing mounts refuses only where a reboot of its host follows", () => {
@@ -46,9 +48,11 @@ test("a volume that nothing mounts refuses only where a reboot of its host follo
   expect(judgeStop("stop", { powerOff: true, origin: { is: "deadline-step" } })).toEqual([]);
 });
 
-test("a doubt and a malformed result are reported as not checked", () => {
+test("a doubt and a malformed result about a mount are warnings", () => {
   for (const value of [{ boot: [{ ...UNMOUNTED, known: false }] }, { ok: true }])
-    expect(judgeStop("patch", {}, value)).toEqual([expect.stringMatching(/^Not checked: mounted-at-boot.* on bi-02/)]);
+    expect(judgeStop("patch", {}, value)).toEqual([
+      expect.stringMatching(/^Muster cannot tell whether a reboot mounts the volumes of bi-02/),
+    ]);
 });
 
 const FULL: DataFolder = { path: "/data/db", present: true, volume: "/data", inMemory: false, mountedByStart: false };

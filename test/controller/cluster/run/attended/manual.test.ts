@@ -168,6 +168,22 @@ test("a person can overrule a gate that cannot read a vendor's output, and the v
   expect(readFileSync(file, "utf8")).toContain("quiescing");
 });
 
+test("a go-ahead shows the command of every node that it covers, also in a staggered phase", async () => {
+  const { fleet, ...desk } = await openDesk("ocient");
+  await desk.exits(0, "stop db --yes");
+  await desk.begin("start db --step");
+  await fleet.settled();
+  await desk.exits(0, "resume db");
+  await fleet.settled();
+  const screen = await desk.exits(0, "why db");
+  const sentBefore = desk.commands().length;
+  await desk.exits(0, "resume db");
+  await fleet.settled();
+  const sent = desk.commands().slice(sentBefore);
+  expect(sent.length).toBeGreaterThan(1);
+  expect(screen).toContain(`Muster runs on ${sent.map((one) => one.split(" ")[0]).join(", ")}:`);
+});
+
 test("with --step each phase waits for a go-ahead, and is checked again after it", async () => {
   const { fleet, ...desk } = await openDesk("atscale");
   await desk.begin("stop db --step");

@@ -199,7 +199,7 @@ test("a backup holds up its node until it is seen to have ended, and a long tran
 }, async () => {
   const { fleet, hosts } = stage("backup n3", "long n2");
   expect((await fleet.start("roll")).warnings).toEqual([
-    "n3 runs a backup. The stop waits up to 30m until it has ended, unless you give --override backup-ends:n3.",
+    "n3 runs a backup. The stop waits for that for up to 30m, unless you give --override backup-ends:n3.",
     "n2 has a long transaction.",
   ]);
   await fleet.pass(600_000);
