@@ -1,6 +1,6 @@
 namespace: muster
 name: muster
-version: 0.6.0
+version: 0.7.0
 readme: README.md
 authors: [Muster maintainers]
 description: Installs, joins and upgrades the agents and controllers of Muster
