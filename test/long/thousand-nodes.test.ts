@@ -72,7 +72,7 @@ class Hall implements ProductWorld {
 
   async probe(node: string, probe: string): Promise<Yield> {
     await this.#clock.sleep(this.#dice.between(5, 50));
-    if (probe === "light") return { result: "seen", value: { on: this.#lit.has(node) } };
+    if (probe === "light") return { result: "seen", value: { on: this.#lit.has(node), ports: [] } };
     const ready = { ok: true, reason: "", argv: [] };
     const actions = { on: ready, off: ready };
     return {

@@ -37,7 +37,7 @@ test(`powers the site off with an approval, cuts a hanging host, and powers it o
 
   await reach("paused");
   await inspect();
-  await confirm(/^Cut the power of etcd-2/);
+  await confirm(/^Retry the power-off of etcd-2/);
   await reach("done");
   await see("2 off, 1 on");
   await see("off by force");

@@ -27,7 +27,7 @@ test.skipIf(whySkipped !== "")(
     await visit("/clusters/wh-prod/plan/restart?canary=true");
     await page.getByLabel("Task while a node is down").fill("move-data");
     await page.getByRole("button", { name: "Update the plan" }).click();
-    await see("Task move-data, for");
+    await see("The task move-data runs");
     expect(await page.locator("h2 .verb").allTextContents()).toEqual(["canary", "stop", "start"]);
     await start("wh-prod", "");
     await reach("paused");
@@ -39,7 +39,7 @@ test.skipIf(whySkipped !== "")(
 
     await page.getByRole("button", { name: /undo move-data/ }).click();
     await page.getByRole("button", { name: "Show the plan of the undo" }).click();
-    await see("Undo of move-data, for leaf-1");
+    await see("The undo of move-data runs");
     await start("wh-prod", "");
     await reach("done");
     await see("undone on leaf-1");
