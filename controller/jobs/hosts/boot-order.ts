@@ -24,6 +24,34 @@ export async function checkBootOrder(context: JobContext, job: Job, step: Comman
   return (await Promise.all(checks)).flat();
 }
 
+/**
+ * Whether something that Muster does not hold has started a node of this outage since a reboot. The hosts were planned to reboot together
+ * because a boot would start nothing, so they must now go in the order of a start.
+ */
+export async function hasBootStartedNode({ planner }: JobContext, job: Job, step: CommandStep): Promise<boolean> {
+  if (step.verb !== "reboot" || step.wave === undefined) return false;
+  const steps = job.steps.filter(({ batch }) => batch === step.batch);
+  const rebooted = steps.flatMap(({ verb, state, host }) => (verb === "reboot" && state === "done" ? host : []));
+  const stops = steps.filter(isRun).filter(({ verb, cluster }) => verb === "stop" && step.holds?.includes(cluster));
+  if (rebooted.length === 0) return false;
+  // A repeated stop has ended what was running, so no probe would show it any more.
+  if (stops.some(({ repeats }) => repeats > 0)) return true;
+  const nodes = await Promise.all(stops.map(({ cluster }) => planner.observeNodes(cluster, rebooted)));
+  return nodes.flat().some(({ host, isNow, isUnseen }) => rebooted.includes(host) && isNow !== "stopped" && !isUnseen);
+}
+
+/** Refuses a reboot until the earlier hosts of its wave are finished. */
+export function refuseBeforeEarlierHosts({ steps }: Job, { batch, wave, index, host }: CommandStep): Refusal[] {
+  const earlier = steps.filter(
+    (one) => one.kind === "command" && one.batch === batch && one.wave === wave && one.index < index,
+  );
+  const hosts = new Set(earlier.flatMap((one) => (["ahead", "open", "broken"].includes(one.state) ? one.host : [])));
+  hosts.delete(host);
+  if (hosts.size === 0) return [];
+  const message = "a node has started although Muster holds its unit, so the hosts now reboot in the order of a start";
+  return [refuse(STILL_STARTING, message, `the reboot of ${listed([...hosts])} is done`)];
+}
+
 /** Lists the clusters with a node that a boot of this host may start. For a host that is off, the holds that it last reported count. */
 function listUnheldClusters({ clusters, holds }: JobContext, step: CommandStep | PowerStep): string[] {
   return clusters.all().flatMap(({ cluster }) => {

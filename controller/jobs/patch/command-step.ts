@@ -16,7 +16,13 @@ import { type Attempt, refuse } from "../engine/begin-step.ts";
 import type { JobContext } from "../engine/kind.ts";
 import { refuseUncheckedHost } from "../engine/removed-nodes.ts";
 import { placeBootHolds } from "../hosts/boot-holds.ts";
-import { checkBootOrder, refuseFreshBoot, STILL_STARTING } from "../hosts/boot-order.ts";
+import {
+  checkBootOrder,
+  hasBootStartedNode,
+  refuseBeforeEarlierHosts,
+  refuseFreshBoot,
+  STILL_STARTING,
+} from "../hosts/boot-order.ts";
 import { refuseOwnMajority } from "../hosts/plan-hosts.ts";
 import { findDownload } from "./downloads.ts";
 import { inspectHost, refuseDrainedHost } from "./inspect-host.ts";
@@ -33,6 +39,13 @@ type RunningNode = Awaited<ReturnType<typeof findRunningNodes>>[number];
  * planning errors.
  */
 export async function attemptCommand(context: JobContext, job: Job, step: CommandStep): Promise<Attempt> {
+  if (!(await hasBootStartedNode(context, job, step))) return await checkAndIssue(context, job, step);
+  const refused = refuseBeforeEarlierHosts(job, step);
+  const { wave: _wave, ...alone } = step;
+  return refused.length > 0 ? { refused } : await checkAndIssue(context, job, alone);
+}
+
+async function checkAndIssue(context: JobContext, job: Job, step: CommandStep): Promise<Attempt> {
   const { verb: action, host, index } = step;
   await awaitStagger(context, job, step);
   // The boot id is read before the probes, so the agent refuses the command if its host has rebooted since.
