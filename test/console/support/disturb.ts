@@ -59,6 +59,7 @@ export async function openDisturbed(browser: Browser, site: OrchestratorApi): Pr
   const errors: string[] = [];
   page.on("pageerror", (error) => errors.push(error.message));
   onTestFinished(async () => {
+    await page.unrouteAll({ behavior: "ignoreErrors" });
     await context.unrouteAll({ behavior: "ignoreErrors" });
     await context.close();
     await served[Symbol.asyncDispose]();
@@ -67,10 +68,14 @@ export async function openDisturbed(browser: Browser, site: OrchestratorApi): Pr
   const operated = operateConsole(() => page, errors);
   const disturb: DisturbedConsole["disturb"] = async ({ request, fault, times = 1, within }, act) => {
     let count = 0;
+    // Removing the route would let a request that is on its way pass the routes of the context.
+    let isOver = false;
+    const hanging: Route[] = [];
     await page.route("**/v1/**", (route) => {
-      if (!request.test(`${route.request().method()} ${new URL(route.request().url()).pathname}`))
+      if (isOver || !request.test(`${route.request().method()} ${new URL(route.request().url()).pathname}`))
         return route.fallback();
       count += 1;
+      if (fault === FAULTS.hangs) hanging.push(route);
       return fault.play(route);
     });
     await act();
@@ -81,7 +86,9 @@ export async function openDisturbed(browser: Browser, site: OrchestratorApi): Pr
       await page.clock.fastForward(90_000);
     }
     await (within ?? page).getByText(fault.says).first().waitFor();
-    await page.unrouteAll({ behavior: "ignoreErrors" });
+    isOver = true;
+    // The page has given up some of them already.
+    await Promise.allSettled(hanging.map((route) => route.fallback()));
     return count;
   };
   return { ...operated, page, link: served.link, disturb };
