@@ -12,7 +12,7 @@ export const isTelling = (estimate: Estimate | null | undefined): estimate is Es
 
 /** "Takes about 12 min; bi-prod is down for about 9 min." What was never measured makes it a minimum. */
 export function describeEstimate(estimate: Estimate | null | undefined): string {
-  if (!isTelling(estimate)) return "There is no time estimate yet, because Muster has not done this here before.";
+  if (!isTelling(estimate)) return "There is no time estimate yet, because Muster has not timed every step here.";
   const { totalMs, outages, unmeasured, excludesWindows } = estimate;
   const format = (ms: number): string =>
     unmeasured.length > 0 ? `at least ${formatRounded(ms, Math.floor)}` : `about ${formatRounded(ms, Math.ceil)}`;

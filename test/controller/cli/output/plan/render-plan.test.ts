@@ -108,7 +108,7 @@ describe("a plan's screen", () => {
   it("is repeated in one sentence with its main warning, for the line above the question", () => {
     const [summary, warning] = summaryLines(fullPlan, { width: 200, colour: false });
     expect(summary).toBe(
-      "STOP bi-prod, 2 nodes: Query engines (bi-05), Leader (bi-02). There is no time estimate yet, because Muster has not done this here before.",
+      "STOP bi-prod, 2 nodes: Query engines (bi-05), Leader (bi-02). There is no time estimate yet, because Muster has not timed every step here.",
     );
     expect(warning).toMatch(/^! {2}Until the next start, every query fails/);
   });
