@@ -59,8 +59,8 @@ export async function openDisturbed(browser: Browser, site: OrchestratorApi): Pr
   const errors: string[] = [];
   page.on("pageerror", (error) => errors.push(error.message));
   onTestFinished(async () => {
-    await page.unrouteAll({ behavior: "ignoreErrors" });
     await context.unrouteAll({ behavior: "ignoreErrors" });
+    await page.unrouteAll({ behavior: "ignoreErrors" });
     await context.close();
     await served[Symbol.asyncDispose]();
     expect(errors).toEqual([]);
