@@ -31,7 +31,9 @@ export async function checkBootOrder(context: JobContext, job: Job, step: Comman
 export async function hasBootStartedNode({ planner }: JobContext, job: Job, step: CommandStep): Promise<boolean> {
   if (step.verb !== "reboot" || step.wave === undefined) return false;
   const steps = job.steps.filter(({ batch }) => batch === step.batch);
-  const rebooted = steps.flatMap(({ verb, state, host }) => (verb === "reboot" && state === "done" ? host : []));
+  const rebooted = steps.flatMap(({ verb, state, host }) =>
+    verb === "reboot" && state === "done" ? (host ?? []) : [],
+  );
   const stops = steps.filter(isRun).filter(({ verb, cluster }) => verb === "stop" && step.holds?.includes(cluster));
   if (rebooted.length === 0) return false;
   // A repeated stop has ended what was running, so no probe would show it any more.
@@ -45,7 +47,9 @@ export function refuseBeforeEarlierHosts({ steps }: Job, { batch, wave, index, h
   const earlier = steps.filter(
     (one) => one.kind === "command" && one.batch === batch && one.wave === wave && one.index < index,
   );
-  const hosts = new Set(earlier.flatMap((one) => (["ahead", "open", "broken"].includes(one.state) ? one.host : [])));
+  const hosts = new Set(
+    earlier.flatMap((one) => (["ahead", "open", "broken"].includes(one.state) ? (one.host ?? []) : [])),
+  );
   hosts.delete(host);
   if (hosts.size === 0) return [];
   const message = "a node has started although Muster holds its unit, so the hosts now reboot in the order of a start";
@@ -171,7 +175,7 @@ async function refuseEarlyPowerOn(
   if (start && "adopts" in start && start.adopts) return [];
   const earlier = pickSteps(job, after)
     .filter(isPower)
-    .flatMap((one) => (one.known?.power === "on" ? one.host : []));
+    .flatMap((one) => (one.known?.power === "on" ? (one.host ?? []) : []));
   const starting = (await planner.observeNodes(cluster, earlier))
     .filter(({ isNow }) => isNow !== "up" && isNow !== "stopped")
     .map(({ node, isNow }) =>
