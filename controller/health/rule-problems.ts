@@ -14,7 +14,11 @@ import { shortenText } from "../../shared/shorten-text.ts";
 import { resolveBinding } from "../cluster/observations/bindings.ts";
 import { type ConditionOnNode, findNodeOptions } from "../cluster/observations/node-evaluation.ts";
 import { hasEnded, type ObservationReader } from "../cluster/observations/observation-reader.ts";
-import { latestObservations, type ObservationStore } from "../cluster/observations/observation-store.ts";
+import {
+  latestObservations,
+  type ObservationStore,
+  observationKey,
+} from "../cluster/observations/observation-store.ts";
 import { evaluateRule, type RuleInput } from "../cluster/plan/checks/evaluate-rule.ts";
 import { listDefinedChecks } from "../cluster/plan/checks/identity.ts";
 import { assume, evaluateRequirement, membersOf, neverHolds } from "../cluster/plan/checks/requirement.ts";
@@ -38,7 +42,7 @@ const MESSAGE_CHARACTERS = 300;
 
 /**
  * The observations that health rules may use. A slow probe's result counts until two more are missing. No result counts that is older
- * than the end of the last run, since it may show a state that the run has passed through.
+ * than the end of the last run, since it may show a state that the run has passed through. This includes a probe's failure.
  */
 export function readHealthObservations(
   observations: ObservationStore,
@@ -52,7 +56,8 @@ export function readHealthObservations(
   const sinceRunMs = lastRun?.status.is === "ended" ? (wallMs - lastRun.status.atMs) * observations.speed : -1;
   return (node, probe) => {
     const reading = (definition.probes[probe]?.beats === false ? readSlow : readUsual)(node, probe);
-    const isOutdated = reading.seen && sinceRunMs >= 0 && (reading.ageMs ?? 0) > sinceRunMs;
+    const receivedAt = observations.observations.get(observationKey(cluster.name, node, probe))?.receivedAt ?? now;
+    const isOutdated = hasEnded(reading) && sinceRunMs >= 0 && now - receivedAt > sinceRunMs;
     return isOutdated ? { seen: false, why: "stale", reason: `${node} was not checked since the last run` } : reading;
   };
 }
