@@ -26,7 +26,7 @@ test.for(["--while-down", "--before"])("what a task under %s writes into the uni
   for (const variables of await runOnAll(hosts, database, "cat /proc/$(systemctl show etcd -P MainPID)/environ"))
     expect(variables).toContain(`LAB_MARK=${flag}`);
   await hosts.run("etcd-2", ["sh", "-ec", setVariable("by-hand")]);
-  expect(await expectExit(hosts, 0, "plan roll keys")).toMatch(/can-start on etcd-2:.*daemon-reload/s);
+  expect(await expectExit(hosts, 0, "plan roll keys -o wide")).toMatch(/can-start on etcd-2:.*daemon-reload/s);
 });
 
 test("a task with login is told its node's port and data folder, and has its user's profile", LIMIT, async () => {

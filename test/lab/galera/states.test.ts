@@ -32,7 +32,7 @@ test.for([
         () => true,
       ),
     );
-    expect(await runMuster("plan roll shop --nodes gal-1", REFUSED)).toContain("others-synced");
+    expect(await runMuster("plan roll shop --nodes gal-1 -o wide", REFUSED)).toContain("others-synced");
     expect(await runMuster("status shop")).toMatch(new RegExp(`2/3.*${cause}`));
   } finally {
     await runShell("gal-3", remedy);

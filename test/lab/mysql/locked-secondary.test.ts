@@ -32,7 +32,7 @@ test("a locked secondary gets no hand-over, whatever its weight", { timeout: 15 
   await query(hosts, heavy, "set global group_replication_member_weight = 90");
   onTestFinished(async () => void (await query(hosts, heavy, "set global group_replication_member_weight = 50")));
   const releases = [await lockTables(heavy), await lockTables(light)];
-  expect(await expectRefusal(hosts, `plan roll ${CLUSTER} --nodes ${primary}`)).toContain("successor-applies");
+  expect(await expectRefusal(hosts, `plan roll ${CLUSTER} --nodes ${primary} -o wide`)).toContain("successor-applies");
   await releases[1]?.();
   expect(await expectRefusal(hosts, `ok-to-stop ${primary}`)).toContain(`may hand over to ${heavy},`);
   const { stdout } = await muster(hosts, `plan roll ${CLUSTER} --nodes ${primary} -o wide`);

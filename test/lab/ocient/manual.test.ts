@@ -13,7 +13,7 @@ testManualRuns(hostsAt(place), {
     during: "start",
     findHosts: async () => ["oc-sql1", "oc-sql2"],
     tool: "/usr/local/bin/pyocient",
-    filter: "cat; echo '(0 rows)'",
+    filter: "cat; echo OK",
     reason: /no rows in the output/,
   },
 });

@@ -46,9 +46,21 @@ export function testPatchNights(cluster: string, unit: string, nodes: readonly s
     return { ...result, times, spreadMs: Math.max(...bootsMs) - Math.min(...bootsMs) };
   };
 
-  test("hosts are patched one after the other, and no boot starts a unit", LIMIT, async () => {
+  test(
+    "one host is patched and rebooted first, then the others together, and no boot starts a unit",
+    LIMIT,
+    async () => {
+      await prepare();
+      const { times } = await patch("");
+      const [first, ...others] = times.toSorted((a, b) => (a.patchesMs[0] ?? 0) - (b.patchesMs[0] ?? 0));
+      expect(first?.bootsMs[0]).toBeLessThan(others[0]?.patchesMs[0] ?? 0);
+      expect(arePatchedTogether(others), JSON.stringify(times)).toBe(true);
+    },
+  );
+
+  test("with --parallel 1 the hosts are patched one after the other", LIMIT, async () => {
     await prepare();
-    expect((await patch("")).spreadMs).toBeGreaterThan((nodes.length - 1) * PATCH_SECONDS * 1_000);
+    expect((await patch("--parallel 1")).spreadMs).toBeGreaterThan((nodes.length - 1) * PATCH_SECONDS * 1_000);
   });
 
   test("all hosts are patched and rebooted at once, and the second plan knows its time", LIMIT, async () => {

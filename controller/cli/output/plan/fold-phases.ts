@@ -54,7 +54,7 @@ export function foldPhases(plan: Plan, style: TextStyle): string[] {
   );
   return [
     ...tables.reduce((best, table) => (table.length < best.length ? table : best)),
-    ...[...minor].flatMap((text) => wrapInTone(style, "dim", "", `Where a node needs it, Muster first runs ${text}.`)),
+    ...[...minor].flatMap((text) => wrapInTone(style, "dim", "", `Where a node needs it, ${text} is run first.`)),
     ...(done.size > 0 ? wrapInTone(style, "dim", "", `No command is needed on ${shortList([...done])}.`) : []),
   ];
 }
