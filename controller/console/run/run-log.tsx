@@ -1,6 +1,7 @@
 /** The log of a run or job, newest first. A search covers all of it. */
 
 import { useMemo, useState } from "preact/hooks";
+import { hasCommandFailed } from "../../../shared/config/patching.ts";
 import { useRead } from "../app/use-read.ts";
 import { encoded, read } from "../live/api.ts";
 import type { LogEntry, LogPage } from "../messages.ts";
@@ -98,7 +99,7 @@ function searchEntries(entries: readonly LogEntry[], search: string): readonly L
 
 export function LogRow({ entry, withDay }: { readonly entry: LogEntry; readonly withDay?: boolean }) {
   const { type, atMs, says, who, node, phase, reason, command } = entry;
-  const failed = command && command.outcome !== "" && (command.outcome !== "exited" || command.exit !== 0);
+  const failed = command && hasCommandFailed(command);
   return (
     <li class={failed ? "bad" : type === "paused" ? "warn" : ""}>
       <time dateTime={new Date(atMs).toISOString()}>

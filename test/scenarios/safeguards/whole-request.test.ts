@@ -37,6 +37,17 @@ test("the log of a patch has its options", async () => {
   expect(await site.exits(0, "log order.1")).toContain("--reboot never --after change --no-canary");
 });
 
+test("the log of a patch does not count the answer that no reboot is needed as a failure", async () => {
+  const site = await openHistorySite({ product: "ocient" });
+  Object.assign(site.simulation.hosts, {
+    runOnHost: async (_host: string, action: string) => (action === "reboot-needed" ? 1 : 0),
+  });
+  await site.exits(0, "patch db --hosts f1 --no-canary --yes");
+  const log = await site.exits(0, "log order.1 -o markdown");
+  expect(log).toMatch(/reboot-needed: exited 1/);
+  expect(log).toMatch(/Commands \| 2, of which 2 succeeded/);
+});
+
 test("an override for a run that is not paused is refused, and acts after a pause", async () => {
   const site = await openHistorySite({ product: "ocient" });
   await site.begin("stop db --graceful");

@@ -33,9 +33,8 @@ export function renderLogMarkdown(message: Log): string {
 }
 
 function summary({ run, cluster, title, who, reason, ticket, startedMs, endedMs, state, verdict, entries }: Log) {
-  const { commands, failed, pauses, takeovers } = tally(entries);
-  const well = failed === 0 ? "each exited 0" : `${failed} did not exit 0`;
-  const own = commands === 0 ? [] : [`${commands}, ${well}`];
+  const { commands, succeeded, pauses, takeovers } = tally(entries);
+  const own = commands === 0 ? [] : [`${commands}, of which ${succeeded} succeeded`];
   const runs = entries.filter(({ type }) => type === "run-began").length;
   const others = runs === 0 ? [] : [`those on nodes are in the log of each run (${formatCount(runs, "run")} below)`];
   return [

@@ -3,6 +3,7 @@
  * omitted.
  */
 
+import { hasCommandFailed } from "../../../../shared/config/patching.ts";
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import type { LogEntry as Entry } from "../../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
 import type { LogPage } from "../../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
@@ -60,6 +61,6 @@ const whoOf = ({ who, node, phase }: Entry) => who || node || phase || "Muster";
 export function tally(entries: readonly Entry[]) {
   const of = (type: string) => entries.filter((entry) => entry.type === type).length;
   const commands = entries.flatMap(({ command }) => command ?? []);
-  const failed = commands.filter(({ outcome, exit }) => outcome !== "" && (outcome !== "exited" || exit !== 0));
-  return { commands: commands.length, failed: failed.length, pauses: of("paused"), takeovers: of("takeover") };
+  const succeeded = commands.filter((command) => command.outcome !== "" && !hasCommandFailed(command));
+  return { commands: commands.length, succeeded: succeeded.length, pauses: of("paused"), takeovers: of("takeover") };
 }
