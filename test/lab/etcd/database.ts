@@ -28,7 +28,7 @@ export function etcd({ tls, layout, server }: Variant): Database {
     cluster: CLUSTER,
     says: "etcd, and a client that writes all the time",
     nodes: NODES,
-    packages: ["etcd-server", "etcd-client", ...DNF_PACKAGES],
+    packages: ["etcd-server", "etcd-client", "python3-apt", ...DNF_PACKAGES],
     servers: ["3.4.16"],
     conda: server ? [`etcd=${server}`] : [],
     unit: "etcd",
