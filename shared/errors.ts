@@ -115,7 +115,10 @@ const catalogue = {
     status: status.FAILED_PRECONDITION,
     remedy: "Check the node's unit with systemctl status, and that the agent can write to /etc/systemd/system.control.",
   },
-  "not-leader": { status: status.FAILED_PRECONDITION, remedy: "Ask the leading controller." },
+  "not-leader": {
+    status: status.FAILED_PRECONDITION,
+    remedy: "Ask the leading controller. If none leads, try again in a few seconds, or run muster doctor.",
+  },
   "definition-invalid": {
     status: status.FAILED_PRECONDITION,
     remedy:

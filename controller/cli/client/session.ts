@@ -270,9 +270,7 @@ function named(error: MusterError, at: string): MusterError {
       "you have not logged in, and only root may use this host's controller without",
     );
   if (error.code !== "controller-away" && error.code !== "not-leader") return error;
-  const message =
-    error.code === "not-leader"
-      ? `the controller ${at} does not lead: ${error.message}`
-      : `no controller answers at ${at}: ${error.message}`;
+  const what = error.code === "not-leader" ? `${at} cannot take the request` : `no controller answers at ${at}`;
+  const message = `${what}: ${error.message}`;
   return new MusterError(error.code, message, { cause: error });
 }

@@ -55,6 +55,7 @@ test("a web proxy in the controller's environment does not hinder a roll", LIMIT
 });
 
 test("a silent agent and a frozen server are each said once", LIMIT, async () => {
+  await awaitGreen();
   for (const unit of ["muster-agent", "etcd"]) {
     await runShell("etcd-2", `systemctl kill --kill-who=main -s STOP ${unit}`);
     const plan = await expectExit(hosts, 3, `plan roll ${database.cluster}`).finally(() =>
