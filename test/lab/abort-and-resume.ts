@@ -2,6 +2,7 @@
 
 import { expect } from "vitest";
 import type { RunDocument } from "../../controller/cli/output/run/shown-run.ts";
+import { configureAgent } from "./agent-config.ts";
 import type { Hosts } from "./hosts.ts";
 import { muster, untilPresent } from "./install-muster.ts";
 import { until } from "./until.ts";
@@ -68,12 +69,11 @@ export async function abortAndResume(site: ChangedCluster, verb: "roll" | "resta
 }
 
 async function installTask({ hosts, admin, nodes }: ChangedCluster): Promise<void> {
-  const config = "tasks: {change: {run: [/root/task-run]}}";
   const script = `#!/bin/sh -e\necho "$MUSTER_NODE" >>${RECORD}\nsleep ${TASK_SECONDS}\n`;
-  const configure = `sed -i /^tasks:/d /etc/muster/agent.yaml; echo '${config}' >>/etc/muster/agent.yaml`;
   for (const host of nodes) {
     await hosts.write(host, "/root/task-run", script, "700");
-    await hosts.run(host, ["sh", "-ec", `: >${RECORD}; ${configure}; systemctl restart muster-agent`]);
+    await hosts.write(host, RECORD, "");
+    await configureAgent(hosts, host, { tasks: { change: { run: ["/root/task-run"] } } });
   }
   await untilPresent(hosts, admin, nodes);
 }

@@ -1,11 +1,10 @@
 /** Patches a cluster's hosts in an outage. The hosts themselves record their patches and boots. */
 
-import { parse, stringify } from "yaml";
 import type { ChangedCluster } from "./abort-and-resume.ts";
+import { configureAgent } from "./agent-config.ts";
 import { muster, untilPresent } from "./install-muster.ts";
 import { until } from "./until.ts";
 
-const AGENT_CONFIG = "/etc/muster/agent.yaml";
 /** On each host: when its patch began, and when it ended. */
 export const RECORD = "/root/patches";
 const WITHIN_MS = 20 * 60_000;
@@ -33,13 +32,9 @@ export async function installPatch({ hosts, admin, nodes }: ChangedCluster, seco
   const note = `date +%s%3N >>${RECORD}`;
   const patching = { patch: ["/root/patch"], reboot: ["/usr/bin/systemctl", "reboot"] };
   const install = async (host: string): Promise<void> => {
-    const before = parse(await hosts.run(host, ["cat", AGENT_CONFIG]));
     await hosts.write(host, "/root/patch", `#!/bin/sh -e\n${note}\nsleep ${seconds}\n${note}\n`, "700");
     await hosts.write(host, RECORD, "");
-    // Other tests replace the tasks by deleting their one line.
-    const tasks = "tasks: {note: {run: [/root/patch]}}\n";
-    await hosts.write(host, AGENT_CONFIG, stringify({ ...before, patching, tasks: undefined }) + tasks);
-    await hosts.run(host, ["systemctl", "restart", "muster-agent"], { deadlineMs: WITHIN_MS });
+    await configureAgent(hosts, host, { patching, tasks: { note: { run: ["/root/patch"] } } });
   };
   await Promise.all(nodes.map(install));
   await untilPresent(hosts, admin, nodes);

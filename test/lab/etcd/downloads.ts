@@ -2,7 +2,7 @@
  * Patches of etcd's hosts from a mirror. They are judged by the mirror's log, the hosts' journals and their package databases.
  */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
-import { parse, stringify } from "yaml";
+import { configureAgent } from "../agent-config.ts";
 import { APT, type Manager, type Package } from "../mirror/managers.ts";
 import { Mirror } from "../mirror/mirror.ts";
 import { expectNoLoss } from "../three-nodes/changes.ts";
@@ -19,7 +19,6 @@ const hosts = sharedCluster(database);
 const { cluster, nodes } = database;
 const [FAILED, PAUSED, DETACHED] = [1, 5, 130];
 const WITHIN_MS = 120_000;
-const AGENT_CONFIG = "/etc/muster/agent.yaml";
 const PATCH = `patch ${cluster} --reboot never --yes`;
 
 const OLD: Package = { name: "lab-system", version: "1.0-1" };
@@ -49,9 +48,7 @@ async function listStopTimes(sinceMs: number): Promise<number[]> {
 /** These are the lines of a site that was set up before there were downloads. */
 async function configure({ script }: Manager, host: string): Promise<void> {
   const patching = { hasUpdates: [script, "has-updates"], patch: [script, "upgrade"] };
-  const before = parse(await hosts.run(host, ["cat", AGENT_CONFIG]));
-  await hosts.write(host, AGENT_CONFIG, stringify({ ...before, patching }));
-  await hosts.run(host, ["systemctl", "restart", "muster-agent"], { deadlineMs: WITHIN_MS });
+  await configureAgent(hosts, host, { patching });
 }
 
 export function testDownloads(manager: Manager): void {

@@ -1,7 +1,7 @@
 /** The cluster changes in the middle of a roll or patch, under writes. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { parse, stringify } from "yaml";
+import { configureAgent } from "../agent-config.ts";
 import { awaitState, enableAutostart, readStatus } from "../autostart/site.ts";
 import { describeSite } from "../autostart/sites.ts";
 import type { Hosts } from "../hosts.ts";
@@ -105,8 +105,6 @@ export function testBlackouts(database: Database, verbs: readonly ("roll" | "pat
 }
 
 export async function configurePatch(hosts: Hosts, host: string, script: string): Promise<void> {
-  const before = parse(await hosts.run(host, ["cat", "/etc/muster/agent.yaml"]));
   const patching = { patch: ["/bin/sh", "-c", script], reboot: ["/usr/bin/systemctl", "reboot"] };
-  await hosts.write(host, "/etc/muster/agent.yaml", stringify({ ...before, patching }));
-  await hosts.run(host, ["systemctl", "restart", "muster-agent"]);
+  await configureAgent(hosts, host, { patching });
 }

@@ -1,5 +1,7 @@
 /** A site's own scripts as tasks, on a real database under writes. */
 import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { configureAgent } from "../agent-config.ts";
 import type { Hosts } from "../hosts.ts";
 import { expectNoLoss, listStops } from "./changes.ts";
 import { ADMIN, type Database } from "./database.ts";
@@ -11,8 +13,7 @@ const RECORD = "/root/tasks-ran";
 
 /** Replaces the tasks of every host by this line of YAML. */
 export async function configureTasks(hosts: Hosts, database: Database, tasks: string): Promise<void> {
-  const script = `sed -i /^tasks:/d /etc/muster/agent.yaml; echo "$0" >>/etc/muster/agent.yaml; systemctl restart muster-agent`;
-  for (const host of database.nodes) await hosts.run(host, ["sh", "-ec", script, `tasks: {${tasks}}`]);
+  for (const host of database.nodes) await configureAgent(hosts, host, { tasks: parse(`{${tasks}}`) });
   await restore(hosts, database);
 }
 
@@ -94,11 +95,7 @@ export function testTasks(database: Database, file: string, fatal: string): void
     expect(await untilItRests(hosts, database)).toMatchObject({ state: "paused" });
     await expectExit(hosts, 0, `abort ${cluster}`);
     for (const host of nodes)
-      await hosts.run(host, [
-        "sh",
-        "-ec",
-        "sed -i 's/task-run, old/task-run, new/' /etc/muster/agent.yaml; systemctl restart muster-agent",
-      ]);
+      await configureAgent(hosts, host, { tasks: { change: { run: ["/root/task-run", "new"] } } });
     const readStatus = async () => JSON.parse(await expectExit(hosts, 0, `status ${cluster} -o json`));
     await expect
       .poll(async () => JSON.stringify(await readStatus()), { timeout: 90_000, interval: 2_000 })
