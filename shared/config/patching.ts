@@ -5,20 +5,6 @@ export type HostAction = (typeof HOST_ACTIONS)[number];
 /** Those that change nothing but package lists, and answer with 0 for yes and 1 for no. */
 export const isQuestion = (action: string): boolean => action === "has-updates" || action === "reboot-needed";
 
-/** Whether a command in a log has ended badly. The answer "no" to a question is no failure. */
-export function hasCommandFailed({
-  action,
-  outcome,
-  exit,
-}: {
-  action: string;
-  outcome: string;
-  exit: number;
-}): boolean {
-  if (outcome !== "exited") return outcome !== "";
-  return exit !== 0 && !(exit === 1 && isQuestion(action));
-}
-
 /** Those that may run while the host's nodes do, and leave nothing half done. */
 export const isPreparation = (action: string): boolean => action === "download" || isQuestion(action);
 

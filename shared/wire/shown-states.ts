@@ -1,5 +1,6 @@
 /** The words with which screens show states that the API gives in two fields. */
 
+import { isQuestion } from "../config/patching.ts";
 import type { Health } from "./generated/muster/controller/v1/Health.ts";
 import type { Shutdown } from "./generated/muster/controller/v1/Shutdown.ts";
 
@@ -70,3 +71,17 @@ export const showSteps = <Step extends { readonly verb: string }>(job: {
   readonly steps: readonly Step[];
 }): Step[] =>
   job.steps.map((step) => (job.verb === "restart" && step.verb === "roll" ? { ...step, verb: "canary of" } : step));
+
+/** Whether a command in a log has ended badly. The answer "no" to a question is no failure. */
+export function hasCommandFailed({
+  action,
+  outcome,
+  exit,
+}: {
+  action: string;
+  outcome: string;
+  exit: number;
+}): boolean {
+  if (outcome !== "exited") return outcome !== "";
+  return exit !== 0 && !(exit === 1 && isQuestion(action));
+}

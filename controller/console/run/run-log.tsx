@@ -1,7 +1,7 @@
 /** The log of a run or job, newest first. A search covers all of it. */
 
 import { useMemo, useState } from "preact/hooks";
-import { hasCommandFailed } from "../../../shared/config/patching.ts";
+import { hasCommandFailed } from "../../../shared/wire/shown-states.ts";
 import { useRead } from "../app/use-read.ts";
 import { encoded, read } from "../live/api.ts";
 import type { LogEntry, LogPage } from "../messages.ts";

@@ -3,10 +3,10 @@
  * omitted.
  */
 
-import { hasCommandFailed } from "../../../../shared/config/patching.ts";
 import { parseTaskAction } from "../../../../shared/tasks.ts";
 import type { LogEntry as Entry } from "../../../../shared/wire/generated/muster/controller/v1/LogEntry.ts";
 import type { LogPage } from "../../../../shared/wire/generated/muster/controller/v1/LogPage.ts";
+import { hasCommandFailed } from "../../../../shared/wire/shown-states.ts";
 import type { EntryType } from "../../../cluster/run/log/log-entry.ts";
 import { isJobId } from "../../../store/jobs/job-events.ts";
 
