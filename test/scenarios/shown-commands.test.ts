@@ -85,7 +85,7 @@ test.for([
 
 test("a pause names the node that ran the failed command, and its state once", LONG, async () => {
   const { exits, muster } = await openWarehouse(["l1:attach-fails"]);
-  expect(await exits(5, "roll wh --yes")).toContain("attach-leaf did not succeed on ma for l1");
+  expect(await exits(5, "roll wh --yes")).toContain("The command on ma exited with 1, and l1 is not attached");
   const run = JSON.parse((await muster("why wh -o json")).out);
   // Commands in virtual time print nothing.
   run.pause.output = ["ERROR"];

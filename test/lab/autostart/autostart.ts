@@ -62,7 +62,8 @@ export function testAutostart(product: keyof ReturnType<typeof listSites>, { uns
       ),
     );
     await show(`why ${cluster}`);
-    expect(alarm.command).toMatch(/^muster (why|explain|plan start) /);
+    // The next step only shows something: a start or an override could lose the newest copy.
+    expect(alarm.command).toMatch(/^muster (why|explain|plan start|nodes|hosts)\b/);
     expect((await listWrites(hosts, site)).filter((atMs) => atMs > sinceMs)).toEqual([]);
   };
 

@@ -168,7 +168,7 @@ test("SingleStore: after the vendor's upgrade, the verdict names the versions", 
   };
   const screen = await exits(0, "restart db --by-task upgrade --override left-behind --yes");
   expect(screen).not.toMatch(/Running the task.*no progress/);
-  expect(screen).toMatch(/m1, c1, c2, l1, l2, l3 \(8.5.14 to 8.7.1\)\s+Note +LEFT BEHIND on 8.5.14: l4/);
+  expect(screen).toMatch(/m1, c1, c2, l1, l2, l3 \(8.5.14 to 8.7.1\).*Note +LEFT BEHIND on 8.5.14: l4/s);
 });
 
 test("AtScale: a task runs on every node in the outage, and a failure is undone by a restart", async () => {

@@ -103,7 +103,7 @@ const MAX_STEPS = 3;
 /** The fault is repaired only if a screen asks for that, or a command hangs until then. */
 async function abort(night: Night, choice: Choice, way: number): Promise<void> {
   await night.choose(choice);
-  if (choice.follows.includes("First remove") || night.fleet.run.open.size > 0) await night.repair();
+  if (choice.follows.includes("Remove the cause") || night.fleet.run.open.size > 0) await night.repair();
   await night.settle();
   await checkCounts(night);
   for (let typed = 0; ; typed++) {
