@@ -13,7 +13,7 @@ import type { RunSummary } from "../../cluster/run/earlier/summarize-run.ts";
 import { decideJob } from "../../jobs/engine/decide-job.ts";
 import { estimateJobLeft } from "../../jobs/engine/estimate-job.ts";
 import { findCommand, GOES_LAST, type HostCommand, type Job, type JobStep } from "../../store/jobs/job.ts";
-import { NO_CLUSTER } from "../../store/jobs/job-events.ts";
+import { NO_CLUSTER, nameStep } from "../../store/jobs/job-events.ts";
 import type { Occupant } from "../../store/jobs/occupancy.ts";
 import { evaluateJobResult } from "../../store/jobs/results.ts";
 import { getKind } from "../../store/jobs/scope.ts";
@@ -86,7 +86,7 @@ export function waitingView(orchestrator: OrchestratorApi, name: string): RunMes
     ticket: job.ticket,
     startedMs: job.startedAtMs,
     leftMs: NO_AGE,
-    sentence: describeTurn(occupant),
+    sentence: describeTurn(orchestrator, occupant),
   };
 }
 
@@ -98,7 +98,7 @@ export function describePlaceInJob(
   const occupant = orchestrator.jobs.findOccupant(name);
   if (!occupant) return { order: "", orderSentence: "" };
   const waiting = waitingIn(orchestrator, name);
-  return { order: occupant.job.id, orderSentence: waiting ? describeTurn(occupant) : "" };
+  return { order: occupant.job.id, orderSentence: waiting ? describeTurn(orchestrator, occupant) : "" };
 }
 
 function waitingIn(orchestrator: OrchestratorApi, name: string): Occupant | null {
@@ -106,9 +106,13 @@ function waitingIn(orchestrator: OrchestratorApi, name: string): Occupant | null
   return occupant?.step.state === "ahead" ? occupant : null;
 }
 
-function describeTurn({ job, step }: Occupant): string {
+function describeTurn({ jobs }: OrchestratorApi, { job, step }: Occupant): string {
   if (job.status.is === "paused") return sanitize(`${job.id} is paused: ${job.status.reason}.`);
-  return sanitize(`${describeWait(job, step)} (${job.id}).`);
+  const wait = `${describeWait(job, step)} (${job.id}).`;
+  const whyRefused = ({ index }: JobStep): string => jobs.whyRefused({ id: job.id, step: index });
+  const refused = job.steps.find((one) => one.batch === step.batch && one.state === "ahead" && whyRefused(one));
+  if (!refused || !step.batch) return sanitize(wait);
+  return sanitize(`${wait} The step "${nameStep(refused)}" cannot begin yet: ${whyRefused(refused)}.`);
 }
 
 function stepView(orchestrator: OrchestratorApi, job: Job, step: JobStep, wallMs: number): StepView {

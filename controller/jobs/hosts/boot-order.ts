@@ -24,22 +24,37 @@ export async function checkBootOrder(context: JobContext, job: Job, step: Comman
   return (await Promise.all(checks)).flat();
 }
 
+/** What the finished reboots of an outage have shown. */
+export type BootEffect =
+  | { readonly kind: "nothing-started" }
+  | { readonly kind: "node-started" }
+  | { readonly kind: "unknown"; readonly nodes: readonly string[] };
+
 /**
- * Whether something that Muster does not hold has started a node of this outage since a reboot. The hosts were planned to reboot together
- * because a boot would start nothing, so they must now go in the order of a start.
+ * Finds out whether something that Muster does not hold has started a node of this outage since a reboot. The hosts were planned to reboot
+ * together because a boot would start nothing. Unless that is seen, they must go in the order of a start.
  */
-export async function hasBootStartedNode({ planner }: JobContext, job: Job, step: CommandStep): Promise<boolean> {
-  if (step.verb !== "reboot" || step.wave === undefined) return false;
+export async function observeBootEffect({ planner }: JobContext, job: Job, step: CommandStep): Promise<BootEffect> {
+  if (step.verb !== "reboot" || step.wave === undefined) return { kind: "nothing-started" };
   const steps = job.steps.filter(({ batch }) => batch === step.batch);
   const rebooted = steps.flatMap(({ verb, state, host }) =>
     verb === "reboot" && state === "done" ? (host ?? []) : [],
   );
   const stops = steps.filter(isRun).filter(({ verb, cluster }) => verb === "stop" && step.holds?.includes(cluster));
-  if (rebooted.length === 0) return false;
+  if (rebooted.length === 0) return { kind: "nothing-started" };
   // A repeated stop has ended what was running, so no probe would show it any more.
-  if (stops.some(({ repeats }) => repeats > 0)) return true;
+  if (stops.some(({ repeats }) => repeats > 0)) return { kind: "node-started" };
   const nodes = await Promise.all(stops.map(({ cluster }) => planner.observeNodes(cluster, rebooted)));
-  return nodes.flat().some(({ host, isNow, isUnseen }) => rebooted.includes(host) && isNow !== "stopped" && !isUnseen);
+  const notStopped = nodes.flat().filter(({ host, isNow }) => rebooted.includes(host) && isNow !== "stopped");
+  if (notStopped.length === 0) return { kind: "nothing-started" };
+  if (notStopped.some(({ isUnseen }) => !isUnseen)) return { kind: "node-started" };
+  return { kind: "unknown", nodes: notStopped.map(({ node }) => node) };
+}
+
+/** Refuses a reboot while nodes cannot be seen that an earlier reboot may have started. */
+export function refuseUnseenAfterBoot(nodes: readonly string[]): Refusal[] {
+  const message = `it is unknown whether ${listed(nodes)} started at boot, and that decides whether hosts may reboot together`;
+  return [refuse("not-stopped", message, "the nodes of the rebooted hosts are seen again")];
 }
 
 /** Refuses a reboot until the earlier hosts of its wave are finished. */

@@ -18,9 +18,10 @@ import { refuseUncheckedHost } from "../engine/removed-nodes.ts";
 import { placeBootHolds } from "../hosts/boot-holds.ts";
 import {
   checkBootOrder,
-  hasBootStartedNode,
+  observeBootEffect,
   refuseBeforeEarlierHosts,
   refuseFreshBoot,
+  refuseUnseenAfterBoot,
   STILL_STARTING,
 } from "../hosts/boot-order.ts";
 import { refuseOwnMajority } from "../hosts/plan-hosts.ts";
@@ -39,7 +40,9 @@ type RunningNode = Awaited<ReturnType<typeof findRunningNodes>>[number];
  * planning errors.
  */
 export async function attemptCommand(context: JobContext, job: Job, step: CommandStep): Promise<Attempt> {
-  if (!(await hasBootStartedNode(context, job, step))) return await checkAndIssue(context, job, step);
+  const effect = await observeBootEffect(context, job, step);
+  if (effect.kind === "nothing-started") return await checkAndIssue(context, job, step);
+  if (effect.kind === "unknown") return { refused: refuseUnseenAfterBoot(effect.nodes) };
   const refused = refuseBeforeEarlierHosts(job, step);
   const { wave: _wave, ...alone } = step;
   return refused.length > 0 ? { refused } : await checkAndIssue(context, job, alone);

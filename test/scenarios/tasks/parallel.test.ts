@@ -87,6 +87,21 @@ test.for([
   await expectFinished(site);
 });
 
+test("no further host reboots while a node is unseen after its reboot", async () => {
+  const site = await openSite({ product: "atscale" });
+  const isBack = () => listSpans(site, "reboot").some(({ host, hasSucceeded }) => host === "c1" && hasSucceeded);
+  site.simulation.fate = (host, kind) => (host === "c1" && kind === "look" && isBack() ? "lost" : "through");
+  await site.begin(`${PATCH} --parallel 2`);
+  await site.until(isBack);
+  await site.pass(5 * BOOT_MS);
+  expect(listHosts(site, "reboot").toSorted()).toEqual(["c1", "e1"]);
+  expect(await site.exits(0, "why db")).toMatch(/unknown\s+whether\s+c1\s+started\s+at\s+boot/);
+  site.simulation.fate = () => "through";
+  await site.settle();
+  expect(listHosts(site, "reboot").toSorted()).toEqual(site.nodes.toSorted());
+  await expectFinished(site);
+});
+
 test("a canary goes first with its reboot, Muster's own host alone, and no more than asked at once", async () => {
   const outage = { product: "ocient", startsAtBoot: true, ownHost: "a3", parallel: 3, hasCanary: true } as const;
   const site = await openSite(outage);
