@@ -106,13 +106,14 @@ function run({ run: id, runState, runPhase, runPhases, runPausedMs, runLeftMs, o
 
 function details(cluster: ClusterStatus, style: TextStyle): string[] {
   const roleOf = (node: NodeStatus) => [node.roles.join("+"), ...node.bindings].join(" ");
+  const hasHostColumn = cluster.nodes.some(({ node, host }) => host !== node);
   const rows = alike(cluster.nodes, (node) => `${roleOf(node)}\n${node.state}`).flatMap((group) => {
     const [node] = group;
     if (!node) return [];
     const ages = group.map(({ ageMs }) => ageMs);
     const cells = [
       nameOfGroup(group.map((one) => one.node)),
-      group.length > 1 || node.host === node.node ? "" : node.host,
+      ...(hasHostColumn ? [group.length > 1 ? "" : node.host] : []),
       roleOf(node),
       node.state === "unknown" ? "UNKNOWN" : nameNodeState(node),
       age(ages.some((ms) => ms < 0) ? -1 : Math.max(...ages)),
@@ -121,7 +122,7 @@ function details(cluster: ClusterStatus, style: TextStyle): string[] {
     return [{ cells, tone: toneOf(nameNodeState(node)) }];
   });
   return [
-    ...columns(["NODE", "HOST", "ROLES", "STATE", "SEEN", "EVIDENCE"], rows, style),
+    ...columns(["NODE", ...(hasHostColumn ? ["HOST"] : []), "ROLES", "STATE", "SEEN", "EVIDENCE"], rows, style),
     ...bindingLines(cluster.bindings, style),
     ...servingLines(cluster, style),
     ...versionLines(cluster.nodes, style),

@@ -220,7 +220,7 @@ function missingOf(
       return { pauses: pause(input, readPauseRule(rule), why, node), missing, objects, keys, probeRequests };
     }
     const isChecking = seen.holds === "unknown" && countMs(key) < CHECKING_MS;
-    if (tells(seen.holds)) missing.push(isChecking ? `checking what ${needs(node)}` : says);
+    if (tells(seen.holds)) missing.push(isChecking ? `checking the requirements for ${node}` : says);
     probeRequests.push(
       ...(isChecking ? selectFirstProbes(run, input, rule, node, seen.probeRequests) : seen.probeRequests),
     );
