@@ -1,10 +1,10 @@
-/**
- * `npm run pictures`: draws the pictures of the README again. The console shows a rehearsed restart and stop; the terminal shows a screen that the tests
- * keep.
- */
+/** `npm run pictures`: draws the pictures of the README again, from a rehearsed restart and a rehearsed stop. */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Browser, chromium } from "playwright-core";
+import { openSession } from "../../controller/cli/client/session.ts";
+import { renderRunTree } from "../../controller/cli/output/run/run-tree.ts";
+import type { Run } from "../../shared/wire/generated/muster/controller/v1/Run.ts";
 import { rehearsed } from "../support/rehearsed.ts";
 import { terminalPage } from "./terminal-page.ts";
 
@@ -16,16 +16,15 @@ const WITHIN_MS = 240_000;
 
 const browser = await chromium.launch({ executablePath: process.env.MUSTER_BROWSER ?? "chromium" });
 try {
-  await drawTerminal(browser);
   await drawConsole(browser);
   await drawCluster(browser);
 } finally {
   await browser.close();
 }
 
-async function drawTerminal(browser: Browser): Promise<void> {
+async function drawTerminal(browser: Browser, run: Run): Promise<void> {
   const page = await browser.newPage({ viewport: { width: 900, height: 400 }, deviceScaleFactor: 1.5 });
-  const screen = readFileSync(new URL("test/screens/golden/run-waiting-100.txt", ROOT), "utf8");
+  const screen = renderRunTree(run, { sinceMs: 0, rows: 0, away: "" }, { width: 100, colour: false });
   await page.setContent(terminalPage("muster watch bi-prod", screen));
   await page.locator("main").screenshot({ path: picture("terminal") });
   await page.close();
@@ -47,6 +46,8 @@ async function drawConsole(browser: Browser): Promise<void> {
     .getByText(/^Waiting for bi-03/)
     .first()
     .waitFor();
+  const session = openSession(scene.stage.address, undefined);
+  const run = await session.call("GetRun", { run: "bi-prod" }).finally(() => session.close());
   await page.screenshot({ path: picture("console") });
   const address = page.url();
   await page.close();
@@ -57,6 +58,7 @@ async function drawConsole(browser: Browser): Promise<void> {
     storageState: await wide.storageState(),
   });
   phone.setDefaultTimeout(WITHIN_MS);
+  await drawTerminal(browser, run);
   const small = await phone.newPage();
   await small.goto(address);
   await small.getByText("Paused for").waitFor();

@@ -3,6 +3,7 @@
 import { useMemo, useState } from "preact/hooks";
 import { formatVerb } from "../../../shared/advice/format-request.ts";
 import { age } from "../../../shared/duration-text.ts";
+import { toSentence } from "../../../shared/text.ts";
 import type { NodeList } from "../../../shared/wire/generated/muster/controller/v1/NodeList.ts";
 import { useRead, useReadPart } from "../app/use-read.ts";
 import { DrainedHosts } from "../fleet/drained-hosts.tsx";
@@ -176,7 +177,7 @@ function Verdict({ hosts }: OkToStopProps) {
       {ok && " The answer can change at any time. To reserve a host, drain it."}
       {reasons.map(({ cluster, rule, message, passesWhen }) => (
         <p key={`${cluster} ${rule} ${message}`}>
-          <strong>{cluster}:</strong> {sentence(message)} This check passes when {passesWhen}.
+          <strong>{cluster}:</strong> {toSentence(message, [])} This check passes when {passesWhen}.
         </p>
       ))}
       {notes.map((note) => (

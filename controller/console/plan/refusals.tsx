@@ -1,10 +1,10 @@
 /** The rules that refuse a plan: what each saw, and when it passes. */
 
 import type { OptionValues } from "../../../shared/plan-options.ts";
+import { toSentence } from "../../../shared/text.ts";
 import { mayActOn } from "../live/session.ts";
 import type { Plan, Refusal } from "../messages.ts";
 import { NextSteps } from "../parts/next-steps.tsx";
-import { sentence } from "../parts/sentence.ts";
 import type { PlanRequest } from "./plan-options.ts";
 
 export function RefusalList({ refused }: { readonly refused: readonly Refusal[] }) {
@@ -22,7 +22,7 @@ export function RefusalList({ refused }: { readonly refused: readonly Refusal[] 
 function RefusalText({ refusal: { message, passesWhen, risk } }: { readonly refusal: Refusal }) {
   return (
     <>
-      <strong>{sentence(message)}</strong> This check passes when {passesWhen}.
+      <strong>{toSentence(message, [])}</strong> This check passes when {passesWhen}.
       {risk !== "" && <b class="risk"> Overriding it {risk}.</b>}
     </>
   );

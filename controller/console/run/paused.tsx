@@ -1,7 +1,7 @@
 /** Why a run is paused, and what a person can choose, each with what follows from it. */
 
 import { age } from "../../../shared/duration-text.ts";
-import { capitalize } from "../../../shared/text.ts";
+import { capitalize, toSentence } from "../../../shared/text.ts";
 import { nowMs } from "../live/clock.ts";
 import type { Choice, Pause } from "../messages.ts";
 import { Fold } from "../parts/fold.tsx";
@@ -28,7 +28,7 @@ export function Paused({ target, pause, meanwhile }: PausedProps) {
       </p>
       {pause.margin !== "" && <p>{sentence(pause.margin)}</p>}
       {pause.error && <ErrorQuote error={pause.error} />}
-      <p class="reason">{sentence(omitQuote(pause.reason, pause.error))}</p>
+      <p class="reason">{toSentence(omitQuote(pause.reason, pause.error), [])}</p>
       <p>{meanwhile}</p>
       {pause.goingOn.map(({ node, says }) => (
         <p key={node} class="note warn">
