@@ -20,8 +20,10 @@ export type Serving =
   /** `because` says what the cluster lacks. */
   | { readonly is: "no"; readonly because: string };
 
+export type ServingNode = Pick<PlannedNode, "node" | "host" | "isNow">;
+
 interface ServingView extends Pick<ClusterView, "cluster" | "definition" | "snapshot" | "bindings" | "hostsOff"> {
-  readonly nodes: readonly PlannedNode[];
+  readonly nodes: readonly ServingNode[];
 }
 
 export function evaluateServing(view: ServingView): Serving {
@@ -31,7 +33,7 @@ export function evaluateServing(view: ServingView): Serving {
     return { is: "yes" };
   const byName = new Map(nodes.map((node) => [node.node, node]));
   const evaluateNeeds = (
-    lost: (node: PlannedNode | undefined) => boolean,
+    lost: (node: ServingNode | undefined) => boolean,
   ): { need: ServingDefinition; holds: string }[] => {
     const evaluate = (name: string, condition: string): ConditionOnNode =>
       lost(byName.get(name)) ? assume("no") : evaluateNode(view, byName.get(name), condition);
@@ -56,7 +58,7 @@ export function evaluateServing(view: ServingView): Serving {
   return { is: "unknown", wouldLack: lacking?.need.else };
 }
 
-function evaluateNode(view: ServingView, node: PlannedNode | undefined, condition: string): ConditionOnNode {
+function evaluateNode(view: ServingView, node: ServingNode | undefined, condition: string): ConditionOnNode {
   if (!node || node.isNow === "stopped" || view.hostsOff.has(node.host)) return assume("no");
   if (node.isNow === "up" && condition === goalOf(view.definition, "start")) return assume("yes");
   // Only a definition can say that a node which runs in part serves nothing.

@@ -13,7 +13,7 @@ import { listHostDrains } from "../cluster/plan/unfinished/unfinished.ts";
 import type { Run } from "../cluster/run/model/run.ts";
 import { truncateEvidence } from "../cluster/run/model/truncate-evidence.ts";
 import { type DesiredState, readIntent } from "../store/desired-state/desired-state.ts";
-import { evaluateServing, type Serving } from "./availability.ts";
+import { evaluateServing, type Serving, type ServingNode } from "./availability.ts";
 
 export interface Neighbour {
   readonly cluster: Cluster;
@@ -56,7 +56,7 @@ const takeSnapshot = ({ cluster, definition, clusterRecord }: Neighbour, read: O
   baseline: clusterRecord.baseline,
 });
 
-export function readServing(snapshot: ClusterSnapshot, nodes: readonly PlannedNode[]): Serving {
+export function readServing(snapshot: ClusterSnapshot, nodes: readonly ServingNode[]): Serving {
   const { cluster, definition, readObservation } = snapshot;
   const bindings = Object.fromEntries(
     Object.keys(definition.bindings).map((name) => [name, resolveBinding(cluster, definition, name, readObservation)]),

@@ -11,11 +11,12 @@ import {
   observationKey,
 } from "../../../cluster/observations/observation-store.ts";
 import { startsLeaderFirst } from "../../../cluster/plan/drain/drained-nodes.ts";
-import { nodeStateNow } from "../../../cluster/plan/node-states.ts";
+import { type ClusterSnapshot, nodeStateNow } from "../../../cluster/plan/node-states.ts";
 import type { ClusterRecord, PlanOptions, Refusal } from "../../../cluster/plan/plan-types.ts";
 import { findHostDrain, findStartBlocker } from "../../../cluster/plan/unfinished/unfinished.ts";
 import { AUTOSTART_ACTOR } from "../../../cluster/run/model/run.ts";
 import { WINDOW_RULE } from "../../../cluster/windows/window-rule.ts";
+import { readServing } from "../../../health/neighbour-losses.ts";
 import type { ExecutorRegistry } from "../../../runtime/execution/executor-registry.ts";
 import { assignNodes, type NodeAssignmentDependencies } from "../../../runtime/node-assignment.ts";
 import type { Planner } from "../../../runtime/planning/planner.ts";
@@ -299,13 +300,18 @@ export class AutostartExecutor implements AutostartApi {
     const isComing = (needed: string) => ["starting", "waiting"].includes(this.describe(needed)?.state ?? "");
     const { outage } = store.state.ups;
     const [record, lastLostRun] = [selectStartable(intents), own.lastLostRun ?? 0];
+    const snapshot = this.#takeSnapshot(known, run, own);
+    const nodes = this.#viewNodes(snapshot, { run, record, personsJob }, own);
     return {
       cluster: name,
       intents,
       record,
       personsJob,
       ranWithout: own.ranWithout ?? [],
-      nodes: this.#viewNodes(known, { run, record, personsJob }, own),
+      nodes,
+      get hasLostService() {
+        return readServing(snapshot, nodes).is === "no";
+      },
       run,
       hasDebts: own.debts.some((debt) => debt.run === run?.id),
       owesProxy: idleStarts < MAX_PROXY_RETRIES && this.#owesPresentProxy(known, own),
@@ -332,25 +338,32 @@ export class AutostartExecutor implements AutostartApi {
     return owed.some(({ host }) => agentPresence(observations, host, clock.now()).is === "present");
   }
 
-  #viewNodes(
+  /** Returns the observations that count: those of each host's present boot. */
+  #takeSnapshot(
     { cluster, definition }: KnownCluster,
-    { run, record, personsJob }: Pick<AutostartView, "run" | "record" | "personsJob">,
-    clusterRecord: ClusterRecord,
-  ): NodeView[] {
-    const { baseline } = clusterRecord;
+    run: AutostartView["run"],
+    { baseline }: ClusterRecord,
+  ): ClusterSnapshot {
     const { observations, clock } = this.#dependencies;
-    const [now, { states }] = [clock.now(), this.#remember(cluster.name)];
-    const bringsNodesBack = (one: NonNullable<typeof run>): boolean =>
-      one.status.is === "ended" ? one.verb !== "stop" && one.status.how === "done" : recordsItsNodes(one);
-    // What was seen before a run took nodes down must not show them up.
-    const endsUp = !run || run.verb === "start" || bringsNodesBack(run);
-    const watermark = endsUp ? 0 : run.watermark;
-    const latest = latestObservations(observations, cluster.name, now, { watermark, digest: definition.digest });
+    const filter = { watermark: selectWatermark(run), digest: definition.digest };
+    const latest = latestObservations(observations, cluster.name, clock.now(), filter);
     const readObservation: ObservationReader = (node, probe) => {
       const seen = observations.observations.get(observationKey(cluster.name, node, probe))?.observation;
       const isOld = seen && seen.boot !== observations.agents.get(seen.host)?.heartbeat.boot;
       return isOld ? { seen: false, why: "stale", reason: `${seen.host} has rebooted` } : latest(node, probe);
     };
+    return { cluster, definition, readObservation, baseline };
+  }
+
+  #viewNodes(
+    snapshot: ClusterSnapshot,
+    { run, record, personsJob }: Pick<AutostartView, "run" | "record" | "personsJob">,
+    clusterRecord: ClusterRecord,
+  ): NodeView[] {
+    const { cluster, definition } = snapshot;
+    const { observations, clock } = this.#dependencies;
+    const [now, { states }] = [clock.now(), this.#remember(cluster.name)];
+    const watermark = selectWatermark(run);
     return cluster.nodes.map((declared) => {
       const { name: node, host } = declared;
       const presence = agentPresence(observations, host, now);
@@ -358,7 +371,7 @@ export class AutostartExecutor implements AutostartApi {
       const inputs = `${boot} ${watermark} ${definition.digest} ${observations.nodes.get(`${cluster.name}/${node}`)?.changes}`;
       let state = states.get(node);
       if (state?.inputs !== inputs || now - state.atMs >= EVALUATE_AGAIN_MS) {
-        const seen = boot === null ? null : nodeStateNow({ cluster, definition, readObservation, baseline }, declared);
+        const seen = boot === null ? null : nodeStateNow(snapshot, declared);
         const isNow = seen?.isNow ?? "unknown";
         const firstMs = state?.boot === boot && state.isNow === isNow ? state.firstMs : now;
         state = { boot, isNow, inputs, atMs: now, firstMs, observedMs: now - (seen?.ageMs ?? now - firstMs) };
@@ -387,6 +400,13 @@ export class AutostartExecutor implements AutostartApi {
       };
     });
   }
+}
+
+/** Returns the watermark that observations must carry: what was seen before a run took nodes down must not show them up. */
+function selectWatermark(run: AutostartView["run"]): number {
+  if (!run || run.verb === "start") return 0;
+  const endsUp = run.status.is === "ended" ? run.verb !== "stop" && run.status.how === "done" : recordsItsNodes(run);
+  return endsUp ? 0 : run.watermark;
 }
 
 const describeNodeStates = ({ nodes, run }: AutostartView): string =>

@@ -34,6 +34,8 @@ export interface AutostartView {
   /** The part of `intents` that may be started. */
   readonly record: BootRecord;
   readonly nodes: readonly NodeView[];
+  /** Whether the cluster is seen not to serve, although some of its nodes may be up. */
+  readonly hasLostService: boolean;
   /** The nodes that the cluster is known to have run without. */
   readonly ranWithout: readonly string[];
   /** The open or last run. */

@@ -9,7 +9,7 @@ import type { RunSummary } from "../../../cluster/run/earlier/summarize-run.ts";
 import { isCausedBy } from "../../../cluster/run/model/pause-reasons.ts";
 import { listed } from "../../../cluster/run/model/truncate-evidence.ts";
 import { readIntent } from "../../../store/desired-state/desired-state.ts";
-import { INTERRUPTED_RULE, type Job } from "../../../store/jobs/job.ts";
+import { INTERRUPTED_RULE, isRun, type Job } from "../../../store/jobs/job.ts";
 import { OWN_START_MS } from "../../hosts/boot-order.ts";
 import type { AutostartView, NodeView } from "./autostart-view.ts";
 
@@ -50,7 +50,7 @@ export function decideInterruption(view: AutostartView, due: readonly NodeView[]
     return isOfJob || YIELDING_VERBS.includes(verb);
   };
   if (run ? !isYielding(run) : !job) return null;
-  const isServing = nodes.some(({ isNow }) => isNow === "up");
+  const isServing = (): boolean => nodes.some(({ isNow }) => isNow === "up") && !view.hasLostService;
   const stoppedByWork = nodes.filter((one) => {
     const { node, isDrained, isReturning, isReleasable } = one;
     const { desired, stoppedBy } = readIntent(intents, node);
@@ -58,7 +58,7 @@ export function decideInterruption(view: AutostartView, due: readonly NodeView[]
     const isNeeded = (): boolean => due.length > 0 && isLastOfRole(one, nodes);
     // A cluster that serves can do without a drained node, on whose host somebody may be working.
     if (isDrained && !isReleasable) return false;
-    if (isDrained) return !isServing || isReturning || isNeeded();
+    if (isDrained) return !isServing() || isReturning || isNeeded();
     if (stoppedBy === undefined) return false;
     return stoppedBy === run?.id || (stoppedBy === job?.id && isReleasable);
   });
@@ -106,8 +106,14 @@ function findCause(
   const isLost = nodes.every(
     (one) => isDown(one) || (one.boot === null && !Object.hasOwn(view.record.nodes, one.node)),
   );
-  return isNews && isLost && job?.verb !== "start" ? rebooted : [];
+  if (!isNews || job?.verb === "start") return [];
+  // A node that the job has returned may be up on its own, so between two runs the loss of the service counts too.
+  return isLost || (run === null && drainsCluster(job, view.cluster) && view.hasLostService) ? rebooted : [];
 }
+
+/** Whether the job takes the cluster's nodes down in turns, so that the cluster is meant to keep serving. */
+const drainsCluster = (job: Job | null, cluster: string): boolean =>
+  job?.steps.filter(isRun).some((step) => step.verb === "drain" && step.cluster === cluster) === true;
 
 /** Whether the job itself has rebooted the host since a person last resumed it. */
 const hasRebootedHost = (job: Job | null, host: string): boolean =>
