@@ -178,7 +178,7 @@ export function findDebts(view: ClusterView): Problem[] {
     ({ debt }) => !drained.has(findNode(cluster, debt.node)?.host ?? "") && !isSeenRestored(snapshot, debt),
   );
   if (debts.length === 0) return [];
-  const alike = Map.groupBy(debts, ({ debt, job: jobId }) => `${describeOwedState(definition, debt.what)} by ${jobId}`);
+  const alike = Map.groupBy(debts, ({ debt, job: jobId }) => `${describeOwedState(definition, debt)} by ${jobId}`);
   const texts = [...alike].map(
     ([leftAs, same]) =>
       `${listSome(same.map(({ debt }) => debt.node))} ${same.length === 1 ? "was" : "were"} left ${leftAs}`,

@@ -150,7 +150,7 @@ export const stateOf = ({ status }: Pick<Run | Job, "status">): RunState =>
 
 export const debtsOf = (debts: readonly Debt[], definition: Definition): DebtMessage[] =>
   debts.map(({ what, was, node, run, atMs, proxy }) => ({
-    leftAs: proxy ? `drained in ${proxy.name} (${proxy.server})` : nameOwedState(definition, what),
+    leftAs: nameOwedState(definition, { what, ...(proxy && { proxy }) }),
     what: was === "" ? what : `${what} (before the run: ${was})`,
     node,
     run,

@@ -156,8 +156,11 @@ export function isSeenRestored(snapshot: ClusterSnapshot, debt: Debt): boolean {
 const findOwedGoal = (definition: Definition, what: string): string | undefined =>
   Object.values(definition.actions).find(({ owes }) => owes?.what === what)?.goal;
 
-/** Names the state that the action behind the debt `what` has brought about, such as "detached" or "autostart off". */
-export function nameOwedState(definition: Definition, what: string): string {
+type OwedState = Pick<Debt, "what" | "proxy">;
+
+/** Names the state that the action behind a debt has brought about, such as "detached" or "autostart off". */
+export function nameOwedState(definition: Definition, { what, proxy }: OwedState): string {
+  if (proxy) return `drained in ${proxy.name} (${proxy.server})`;
   const goal = findOwedGoal(definition, what);
   if (!goal) return `${what.replace(": ", " ")} switched off`;
   const { of, state = goal } = definition.conditions[goal] ?? {};
@@ -165,8 +168,8 @@ export function nameOwedState(definition: Definition, what: string): string {
 }
 
 /** The same, to follow "leaves the node": "detached", or "with LAT stopped". */
-export function describeOwedState(definition: Definition, what: string): string {
-  const goal = findOwedGoal(definition, what);
-  const isOfNode = goal && definition.conditions[goal]?.of === undefined;
-  return `${isOfNode ? "" : "with "}${nameOwedState(definition, what)}`;
+export function describeOwedState(definition: Definition, debt: OwedState): string {
+  const goal = findOwedGoal(definition, debt.what);
+  const isOfNode = debt.proxy || (goal && definition.conditions[goal]?.of === undefined);
+  return `${isOfNode ? "" : "with "}${nameOwedState(definition, debt)}`;
 }

@@ -4,6 +4,7 @@
  */
 
 import { expect, test, vi } from "vitest";
+import { attentionNow } from "../../../controller/api/messages/status-message.ts";
 import type { ProxyObstacle } from "../../../shared/definition/schema/proxy-schema.ts";
 import { listReleasedDigests, readReleasedDefinition } from "../../../shared/products/released-definitions.ts";
 import { openProxiedSite } from "../../released/proxied-site.ts";
@@ -273,6 +274,8 @@ test("autostart puts back the servers that a person's start had to leave drained
     await start("start");
     await desk.until(() => stage.leader?.office?.openRuns(null).length === 0);
     expect(proxies.listDrained()).not.toEqual([]);
+    const alarms = stage.leader?.office ? attentionNow(stage.leader.office, 0) : [];
+    expect(alarms.find(({ reason }) => reason === "debt")?.message).toMatch(/ was left drained in lb \(\S+\) by /);
     refusing.mockRestore();
     for (let beat = 0; beat < 3; beat += 1) {
       for (const host of stage.hosts.values()) host.beat();

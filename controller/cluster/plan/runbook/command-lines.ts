@@ -62,7 +62,7 @@ function oweLines(input: RunbookInput, phase: PlannedPhase, node: ClusterNode): 
   const later = input.plan.phases.slice(input.plan.phases.indexOf(phase) + 1);
   const pays = later.find(({ until, nodes }) => until === owes.paidBy && nodes.includes(node.name));
   const end = pays ? `until the step "${pays.name}"` : "until the next start restores it; tell whoever runs that";
-  const intro = `This leaves the node ${describeOwedState(input.definition, owes.what)} ${end}. Write that down. Where that is so already, leave the command out.`;
+  const intro = `This leaves the node ${describeOwedState(input.definition, owes)} ${end}. Write that down. Where that is so already, leave the command out.`;
   return [say(asks.length > 0 ? `${intro} This shows it:` : intro), ...asks];
 }
 
