@@ -118,8 +118,11 @@ export function offerStart(fleet: FleetState, now: ClusterNow, latest: Work | un
     requests: isWanted ? addLeaderlessSuggestions(fleet, listStarts(now, options)) : [],
     describe: (request) => {
       const nodes = missing.filter(({ node }) => !request.options.without.includes(node));
-      const first = request.verb === "start" ? "Brings" : "Stops the nodes that run without a leader, and brings";
-      return `${first} back ${listNames(nodes.map(({ node }) => node))}`;
+      const names = listNames(nodes.map(({ node }) => node));
+      if (request.verb !== "start") return `Stops the nodes that run without a leader, and brings back ${names}`;
+      return nodes.every(({ isNow }) => isNow === "up")
+        ? `Restores what Muster has switched off for ${names}`
+        : `Brings back ${names}`;
     },
   };
 }
