@@ -22,6 +22,8 @@ export interface Timers {
   readonly movements: ReadonlyMap<string, Movement>;
   /** By node: the pause that follows once its last error is read. */
   readonly errorsAwaited: ReadonlyMap<string, AwaitedPause>;
+  /** By node: the observations that first showed it blocked, and when. */
+  readonly blocks: ReadonlyMap<string, { readonly readingIds: string; readonly sinceMs: number }>;
   /** When the phase issued its last command, in monotonic milliseconds. The delay between staggered commands counts from here. */
   readonly issuedMs: number | null;
   /** How long each precondition has blocked the next command. */
@@ -97,6 +99,7 @@ export const freshTimers: Timers = {
   steps: new Map(),
   movements: new Map(),
   errorsAwaited: new Map(),
+  blocks: new Map(),
   issuedMs: null,
   missing: new Map(),
   checks: new Map(),
@@ -157,7 +160,7 @@ export function steadily(
 }
 
 /** Whether every probe has run again. Only then do a node's readings count as another observation. */
-function allRepeated(before: string, now: string): boolean {
+export function allRepeated(before: string, now: string): boolean {
   const old = new Set(before.split(" "));
   return now.split(" ").every((look) => !old.has(look));
 }

@@ -29,6 +29,7 @@ import { pauseWithError } from "../../nodes/last-error.ts";
 import { examineStalledWait } from "../../nodes/stalled-wait.ts";
 import { isUnseenTooLong, nearlyOverdue, overdue, waited, waitedInAll, waitedOf } from "../../nodes/step-deadline.ts";
 import { append, idle, pausing, waitUntilSeen } from "../../nodes/step-decisions.ts";
+import { isBlockConfirmed, trackBlock } from "./blocked-node.ts";
 import { decideOnBlockingWork } from "./blocking-work.ts";
 import { conditionAnnotations } from "./condition-annotations.ts";
 import { checkFailure, countRestarts, isNeeded } from "./failed-node.ts";
@@ -63,7 +64,7 @@ function decideStep(context: Context, begin: (step: Step & { is: "ahead" }) => S
 }
 
 function ahead(context: Context, step: Step & { is: "ahead" }, guard: StepGuard): StepDecision {
-  const { run, view: input, phase, index, node } = context;
+  const { run, view: input, phase, node } = context;
   const { until } = phase.plan;
   // No condition shows the command's effect, or the command has already run for its first value. The node must still be observed first.
   if (until === null || (step.item ?? 0) > 0) {
@@ -72,6 +73,17 @@ function ahead(context: Context, step: Step & { is: "ahead" }, guard: StepGuard)
     return seen?.verdict.holds === "unknown" ? waitUntilSeen(context, seen) : issuing(context, step);
   }
   const evaluation = evaluateNode(run, input, node, until);
+  return decideByGoal(trackBlock(context, evaluation), step, guard, evaluation);
+}
+
+/** Decides a step that has no command yet, by whether its node is at its goal. */
+function decideByGoal(
+  context: Context,
+  step: Step & { is: "ahead" },
+  guard: StepGuard,
+  evaluation: NodeEvaluation,
+): StepDecision {
+  const { run, view: input, phase, index, node } = context;
   const evidence = truncateEvidence(evaluation.verdict.evidence);
   switch (evaluation.verdict.holds) {
     case "yes": {
@@ -219,7 +231,7 @@ function verify(context: Context, failure: Failure | null): StepDecision {
     ...confirmation
   } = steadily(input.timers, node, evaluation, evaluation.condition, input.now, context.edit);
   const movement = checkProgress(run, timers, node, evaluation, input.now, input.speed, context.edit);
-  const at = { ...context, view: { ...input, timers: movement.timers } };
+  const at = trackBlock({ ...context, view: { ...input, timers: movement.timers } }, evaluation);
   const others = siblings(phase);
   if (open && others.length === 0) {
     const seen = {
@@ -270,10 +282,12 @@ function verify(context: Context, failure: Failure | null): StepDecision {
 /**
  * Pauses the run if something that a person must fix keeps the node from its goal, since neither waiting nor another command would help.
  */
-function blockedNow(context: Context, { verdict }: NodeEvaluation): StepDecision | null {
+function blockedNow(context: Context, evaluation: NodeEvaluation): StepDecision | null {
   const { view: input, phase, node } = context;
+  const { verdict } = evaluation;
   if (verdict.holds !== "hopeless" || verdict.passesWhen === undefined) return null;
   if ((phase.plan.enough ?? []).length > 0) return null;
+  if (!isBlockConfirmed(context, evaluation)) return idle(input, `Checking ${node} again.`, [evaluation.probeRequest]);
   const reason = `${goalOf(context, "will not be")} without your help: ${truncateEvidence(verdict.evidence)}`;
   const refusal = { passesWhen: verdict.passesWhen, override: null };
   return { ...pause(input, "blocked", reason, node, null, refusal), issues: false, pauses: true };

@@ -67,6 +67,18 @@ test("maintenance mode is reported even without a leader", async () => {
   expect(leader).toMatchObject({ is: "absent", about: "MAINTENANCE MODE ON" });
 });
 
+test("a block that only one observation shows does not pause the run", async () => {
+  const { fleet, hosts, begun } = atscaleScene({ nodes: THREE, leader: "e2" });
+  await fleet.start("stop");
+  await fleet.until(() => begun().includes("stop e1"), "e1 is told to stop");
+  hosts.fault("*:paused");
+  await fleet.until(() => /Checking e1 again|without your help/.test(fleet.sentence), "the block is first seen");
+  const { postgres } = hosts.world.hosts.e1 ?? {};
+  if (postgres) postgres.phase = "off";
+  hosts.fault("*:paused", false);
+  expect((await fleet.settled()).status, fleet.sentence).toMatchObject({ is: "ended", how: "done" });
+});
+
 test("a stop whose replica's Postgres is left running says so, and how it is shut down without losing a row", async () => {
   const { fleet, hosts, begun, harms } = atscaleScene({ nodes: THREE, leader: "e2" });
   await fleet.start("stop");
