@@ -14,7 +14,9 @@ export function renderProblems(problems: readonly Attention[], style: TextStyle)
   // Neighbouring problems of a cluster may share their next step, which follows the last of them.
   const isRepeated = ({ cluster, command, next }: Attention, index: number): boolean => {
     const after = problems[index + 1];
-    return Boolean(next) && after?.cluster === cluster && after.command === command && after.next?.says === next?.says;
+    if (!next || after?.cluster !== cluster || after.command !== command) return false;
+    // The later step may begin with a sentence about its cause.
+    return after.next?.says.endsWith(next.says) === true;
   };
   const blocks = problems.flatMap((problem, index) => [
     ...describeProblem(problem, style),

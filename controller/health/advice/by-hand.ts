@@ -3,7 +3,7 @@
  */
 
 import { listNames } from "../../../shared/document/nearest.ts";
-import { capitalize } from "../../../shared/text.ts";
+import { toSentence } from "../../../shared/text.ts";
 import { TWO_LEADERS } from "../../cluster/plan/checks/two-leaders.ts";
 import { describeUnfinished } from "../../cluster/plan/unfinished/describe-unfinished.ts";
 import { adviseOnRivalry } from "../../cluster/plan/unfinished/evaluate-rivalry.ts";
@@ -24,7 +24,7 @@ export function offerRebuild(now: ClusterNow): NextStep | undefined {
   const one = findRivalry(now);
   if (!one) return undefined;
   const { command, remedy } = adviseOnRivalry(now, one);
-  return { command, says: `${capitalize(describeUnfinished(one))}. ${remedy}`, needs: "repair" };
+  return { command, says: `${describeUnfinished(one)}. ${remedy}`, needs: "repair" };
 }
 
 /** Advises what to repair so that the offer passes. Returns undefined if the offer has no refused request. */
@@ -55,7 +55,7 @@ export function offerRepair(now: ClusterNow, offer: Offer, check: RequestCheck):
 function explainFutilePowerOn(request: Stage, check: RequestCheck): NextStep | undefined {
   const silent = request.options.powerOn ? check(request).find(({ rule }) => rule === AGENT_SILENT) : undefined;
   if (!silent) return undefined;
-  const says = `${capitalize(silent.message)}. First check its console and its power device. For a host that is lost for good, see muster docs guides/missing-host`;
+  const says = `${toSentence(silent.message, [])} First check its console and its power device. For a host that is lost for good, see muster docs guides/missing-host`;
   return { command: "muster hosts", says, needs: "repair" };
 }
 

@@ -45,6 +45,10 @@ test("two primaries pause the run, and raise an alarm that keeps the first", LIM
   onTestFinished(async () => {
     await hosts.run(node, ["sh", "-ec", `systemctl stop patroni; cp -a /root/before ${CONFIG}; rm -rf ${data}`], LONG);
     await muster(hosts, `abort ${cluster}`);
+    // Muster holds the rival's unit until the problem is closed.
+    await until("the problem is closed", 60_000, async () => {
+      return (await muster(hosts, `tasks ${cluster} --accept two-leaders --reason wiped`)).exitCode === 0;
+    });
   }, LIMIT.timeout);
   await expectExit(
     hosts,

@@ -3,7 +3,7 @@
 import { findNode } from "../../../../shared/cluster/cluster.ts";
 import { listNames } from "../../../../shared/document/nearest.ts";
 import { nameTask } from "../../../../shared/tasks.ts";
-import { capitalize } from "../../../../shared/text.ts";
+import { toSentence } from "../../../../shared/text.ts";
 import { takesDown } from "../checks/stop-checks.ts";
 import { isRollHalf } from "../drain/roll-halves.ts";
 import { isHostStep, readStepOrigin } from "../origin.ts";
@@ -52,7 +52,7 @@ export function evaluateUnfinished(
     ({ job }) => job !== (options.undo || options.resumes) && !isAttended(request, job),
   );
   const mentioned = refused.length > 0 ? [] : others.filter((one) => one.kind === "command" || isAcceptable(one));
-  return { refused, warnings: mentioned.map((one) => `${capitalize(describeUnfinished(one))}.`) };
+  return { refused, warnings: mentioned.map((one) => toSentence(describeUnfinished(one), [])) };
 }
 
 /** Lists the nodes that the plan changes, even where the product needs no command: a task, or the work on a drained host, still follows. */
