@@ -3,7 +3,7 @@ import { expectNoLoss } from "../three-nodes/changes.ts";
 import { prepareEdit, testEditedNodes } from "../three-nodes/edited-nodes.ts";
 import { LIMIT } from "../three-nodes/patching.ts";
 import { expectExit } from "../three-nodes/proxied.ts";
-import { muster, sharedCluster, untilItRests } from "../three-nodes/shared-cluster.ts";
+import { closeWork, muster, sharedCluster, untilItRests } from "../three-nodes/shared-cluster.ts";
 import { until } from "../until.ts";
 import { readVariant } from "../variant.ts";
 import { CONFIG, selectPaths } from "./configuration.ts";
@@ -45,10 +45,10 @@ test("two primaries pause the run, and raise an alarm that keeps the first", LIM
   onTestFinished(async () => {
     await hosts.run(node, ["sh", "-ec", `systemctl stop patroni; cp -a /root/before ${CONFIG}; rm -rf ${data}`], LONG);
     await muster(hosts, `abort ${cluster}`);
-    // Muster holds the rival's unit until the problem is closed.
     await until("the problem is closed", 60_000, async () => {
       return (await muster(hosts, `tasks ${cluster} --accept two-leaders --reason wiped`)).exitCode === 0;
     });
+    await closeWork(hosts, cluster, database.nodes);
   }, LIMIT.timeout);
   await expectExit(
     hosts,

@@ -3,6 +3,7 @@ import { testEditedNodes } from "../three-nodes/edited-nodes.ts";
 import { LIMIT } from "../three-nodes/patching.ts";
 import { expectExit } from "../three-nodes/proxied.ts";
 import { restore, sharedCluster } from "../three-nodes/shared-cluster.ts";
+import { until } from "../until.ts";
 import { readVariant } from "../variant.ts";
 import { nameFlavor } from "./configuration.ts";
 import { redis } from "./database.ts";
@@ -41,7 +42,10 @@ test.skipIf(variant.server)("the plan warns of a replica that runs a newer serie
   const unit =
     "[Service]\\nType=simple\\nNoExecPaths=\\nExecStart=\\nExecStart=/opt/conda/bin/redis-server /etc/redis/redis.conf --daemonize no\\n";
   await restartWith(`mkdir -p ${folder}; printf '${unit}' >${folder}/newer.conf`);
-  await restore(hosts, database);
+  await until("Muster sees all nodes up, in two versions", 180_000, async () => {
+    const { clusters, attention } = JSON.parse(await expectExit(hosts, 0, `status ${database.cluster} -o json`));
+    return clusters[0].state === "up" && attention.some(({ message }: { message: string }) => message.includes("7.2"));
+  });
   expect(await hosts.run(replica, ["lab-cli", "INFO", "server"])).toContain("redis_version:7.2");
   const { warnings } = JSON.parse(await expectExit(hosts, 0, `plan roll ${database.cluster} -o json`));
   expect(warnings.filter((text: string) => text.includes(replica) && text.includes("7.2"))).toHaveLength(1);
