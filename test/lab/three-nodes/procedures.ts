@@ -86,9 +86,11 @@ export function testProcedures(of: DatabaseOf): void {
   test("status shows the version, and --if-needed restarts only the node with a replaced program", limit, async () => {
     const readNodes = async (): Promise<NodeStatus[]> =>
       JSON.parse((await muster(hosts, `status ${cluster} -o json`)).stdout).clusters[0].nodes;
+    // Muster cannot compare Redis's settings with its file.
+    const whenUnchanged = database.product === "redis" ? "unknown" : "no";
     const readNeeds = async () =>
       (await readNodes()).map(({ needsRestart, restartReason }) =>
-        needsRestart === "no" ? "no" : `${needsRestart} ${restartReason}`,
+        needsRestart === whenUnchanged ? "no" : `${needsRestart} ${restartReason}`,
       );
     const seen = { timeout: MINUTE, interval: 3_000 };
     // An earlier test may have changed a file of settings.
