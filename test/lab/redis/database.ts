@@ -104,10 +104,11 @@ export function redis(variant: Variant): Redis {
     async inStep(hosts) {
       const replies = await Promise.all(NODES.map((host) => readInfo(hosts, host)));
       const master = hosts.address(NODES[replies.findIndex((reply) => reply.includes("role:master"))] ?? "");
-      const agreed = `status=ok,address=${master}:${isOther ? OTHER.port : 6379},slaves=2,sentinels=3`;
+      // A Sentinel keeps a backup by `redis-cli --rdb` as a third replica, with port 0.
+      const agreed = new RegExp(`status=ok,address=${master}:${isOther ? OTHER.port : 6379},slaves=[23],sentinels=3`);
       return (
         replies.filter((reply) => reply.includes("master_link_status:up")).length === 2 &&
-        replies.every((reply, i) => !watchers.includes(NODES[i] ?? "") || reply.includes(agreed))
+        replies.every((reply, i) => !watchers.includes(NODES[i] ?? "") || agreed.test(reply))
       );
     },
 

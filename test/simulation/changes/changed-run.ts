@@ -89,7 +89,10 @@ export class ChangedRun {
 
   isRunning = (node: string): boolean => this.stage.world.isRunning?.(node) ?? false;
   listNodesOn = (host: string): string[] => this.nodes.filter((node) => this.stage.scene.hosts[node] === host);
-  listAlarms = (): string[] => attentionNow(this.office, 0).map(({ reason, message }) => `${reason}: ${message}`);
+  listAlarms = (): string[] =>
+    attentionNow(this.office, this.stage.leader?.process.clock.wall() ?? 0).map(
+      ({ reason, message }) => `${reason}: ${message}`,
+    );
 
   /** `host`: the one to drain. */
   async begin(host = "", mode?: "step" | "manual", settings = ""): Promise<void> {
