@@ -50,7 +50,7 @@ export function decideInterruption(view: AutostartView, due: readonly NodeView[]
     return isOfJob || YIELDING_VERBS.includes(verb);
   };
   if (run ? !isYielding(run) : !job) return null;
-  const isServing = (): boolean => nodes.some(({ isNow }) => isNow === "up") && !view.hasLostService;
+  const isAnyUp = nodes.some(({ isNow }) => isNow === "up");
   const stoppedByWork = nodes.filter((one) => {
     const { node, isDrained, isReturning, isReleasable } = one;
     const { desired, stoppedBy } = readIntent(intents, node);
@@ -58,7 +58,7 @@ export function decideInterruption(view: AutostartView, due: readonly NodeView[]
     const isNeeded = (): boolean => due.length > 0 && isLastOfRole(one, nodes);
     // A cluster that serves can do without a drained node, on whose host somebody may be working.
     if (isDrained && !isReleasable) return false;
-    if (isDrained) return !isServing() || isReturning || isNeeded();
+    if (isDrained) return !isAnyUp || isReturning || isNeeded() || (hasRebooted(view, one) && view.hasLostService);
     if (stoppedBy === undefined) return false;
     return stoppedBy === run?.id || (stoppedBy === job?.id && isReleasable);
   });
@@ -78,6 +78,9 @@ export function decideInterruption(view: AutostartView, due: readonly NodeView[]
 const isLastOfRole = ({ isNow, roles }: NodeView, nodes: readonly NodeView[]): boolean =>
   isNow === "partial" && roles.some((role) => nodes.every((other) => other.isDrained || !other.roles.includes(role)));
 
+const hasRebooted = ({ intents }: AutostartView, { node, boot }: NodeView): boolean =>
+  boot !== null && boot !== (readIntent(intents, node).ranIn?.boot ?? boot);
+
 const isStayingDown = ({ isNow, sinceMs }: NodeView): boolean =>
   isNow === "stopped" || (isNow !== "up" && sinceMs >= OWN_START_MS);
 
@@ -89,18 +92,16 @@ function findCause(
   stoppedByWork: readonly NodeView[],
 ): readonly NodeView[] {
   const { personsJob: job, intents, nodes, wallMs } = view;
-  const hasRebooted = ({ node, boot }: NodeView): boolean =>
-    boot !== null && boot !== (readIntent(intents, node).ranIn?.boot ?? boot);
-  const rebooted = [...due, ...stoppedByWork.filter((one) => hasRebooted(one) && isStayingDown(one))];
+  const rebooted = [...due, ...stoppedByWork.filter((one) => hasRebooted(view, one) && isStayingDown(one))];
   const pause = [run?.status, job?.status].find((status) => status?.is === "paused");
   if (pause?.is === "paused" && (run?.status.is !== "running" || pause.rule === INTERRUPTED_RULE)) {
     // A person who has paused the work may be rebooting the hosts that it has taken down.
     const isAttended = isCausedBy(pause, "person", "step");
     const desiredUp = nodes.filter(({ node }) => readIntent(intents, node).desired === "up");
-    return !isAttended || due.length > 0 || desiredUp.every(hasRebooted) ? rebooted : [];
+    return !isAttended || due.length > 0 || desiredUp.every((one) => hasRebooted(view, one)) ? rebooted : [];
   }
   // Work that is still running gives way only to the loss of the whole cluster, unless a person has begun or resumed it after that.
-  const isDown = (one: NodeView): boolean => one.isNow !== "up" && (one.isNow !== "unknown" || hasRebooted(one));
+  const isDown = (one: NodeView): boolean => one.isNow !== "up" && (one.isNow !== "unknown" || hasRebooted(view, one));
   const workingMs = wallMs - (job ? Math.max(job.startedAtMs, job.resumedAtMs) : (run?.startedAtMs ?? 0));
   const isNews = due.some(({ host, sinceMs }) => (workingMs < 0 || sinceMs < workingMs) && !hasRebootedHost(job, host));
   const isLost = nodes.every(
