@@ -28,6 +28,7 @@ export interface Watched {
 }
 
 interface Notification {
+  readonly at: string;
   readonly event: string;
   readonly cluster: string;
   readonly severity: string;
@@ -38,6 +39,7 @@ export function testStaysGreen(database: Database, { clusters = [database.cluste
   test(title, { timeout: WITHIN_MS }, async ({ task }) => {
     const hosts = sharedCluster(database);
     await restore(hosts, database);
+    const beganMs = Date.now();
     await startReceiver(hosts);
     await untilGreen(hosts);
     const alarms: string[] = [];
@@ -65,7 +67,10 @@ export function testStaysGreen(database: Database, { clusters = [database.cluste
     Object.assign(task.meta, { writes: { acknowledged, missing: missing.length } });
 
     expect({ alarms: [...new Set(alarms)], missing, twice }).toEqual({ alarms: [], missing: [], twice: [] });
-    const received = await readNotifications(hosts);
+    // A new receiver is also told of the runs that earlier tests have ended within the last hour.
+    const received = (await readNotifications(hosts)).filter(
+      ({ event, at }) => event !== "finished" || Date.parse(at) >= beganMs,
+    );
     expect(received.filter(({ event, severity }) => event !== "finished" || severity !== "info")).toEqual([]);
     // The end of each roll shows that notifications do arrive.
     expect([...new Set(received.map(({ cluster }) => cluster))]).toEqual(expect.arrayContaining([...clusters]));
