@@ -19,6 +19,8 @@ export interface AutostartStatus {
   readonly waitsForPerson?: true;
   /** Set if the start is refused only because agents answer no call. A person's start would be refused too, or come second. */
   readonly waitsForAgents?: true;
+  /** Set if the planner has refused the start: the nodes that this start leaves out. */
+  readonly refusedWithout?: readonly string[];
 }
 
 /** An autostart run that pauses later than this after it began is reported even if another try follows: people have waited long enough. */

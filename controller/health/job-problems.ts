@@ -142,8 +142,10 @@ function listOverdueDrains(view: ClusterView): Problem[] {
 
 function findBlockedAutostart({ autostart, open, cluster: { name }, listRuns }: ClusterView): Problem[] {
   if (autostart?.state === "blocked") {
-    const { sentence, command } = autostart;
-    return [{ code: "autostart-blocked", message: sentence, ...(command && { command }) }];
+    const { sentence: message, command, refusedWithout } = autostart;
+    return [
+      { code: "autostart-blocked", message, ...(command && { command }), ...(refusedWithout && { refusedWithout }) },
+    ];
   }
   if (open?.run.approval?.is !== "autostart" || open.run.status.is !== "running") return [];
   const failed = findLongTry(listRuns().slice(1));

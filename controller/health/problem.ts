@@ -16,6 +16,8 @@ export interface Problem {
   readonly command?: string;
   /** What a person does where no command of Muster helps. */
   readonly remedy?: string;
+  /** Set if the problem is that a start without these nodes is refused. That start is then no advice. */
+  readonly refusedWithout?: readonly string[];
 }
 
 /** Converts a problem to its form in the API. `cluster` is empty for a problem of Muster itself, or of the UPS. */

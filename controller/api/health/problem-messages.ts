@@ -1,5 +1,6 @@
 /** The problems of the fleet as messages: the worst first, each with its next step, and with when it was first seen. */
 
+import { formatPreview } from "../../../shared/advice/format-request.ts";
 import { FLEET } from "../../../shared/config/notifications.ts";
 import type { Attention, AttentionInput } from "../../../shared/wire/generated/muster/controller/v1/Attention.ts";
 import type { HealthInput } from "../../../shared/wire/generated/muster/controller/v1/Health.ts";
@@ -58,13 +59,25 @@ export function listClusterAttention(
 }
 
 /** A problem without a command of its own gets the advice for its cluster. Its own remedy counts where Muster has nothing to offer. */
-function addNextStep(problem: Problem, cluster: string, steps: readonly NextStepInput[]): ProblemMessage {
+export function addNextStep(problem: Problem, cluster: string, steps: readonly NextStepInput[]): ProblemMessage {
   if (problem.command) return toAttention(problem, cluster);
   const start = steps.find(({ verb, options, needs }) => verb === "start" && !options?.resumes && !needs);
   const next = MENDED_BY_START.includes(problem.code) ? (start ?? steps[0]) : steps[0];
   if (!next || (problem.remedy && (!next.says || next.needs === "repair")))
     return toAttention({ ...problem, command: `muster doctor ${cluster}` }, cluster);
+  const { refusedWithout: without } = problem;
+  // Advice is checked on the observations at hand, so it may miss what the refused plan has probed.
+  if (without && isPlainStart(next, without)) {
+    const command = formatPreview({ verb: "start", clusters: [cluster], options: { without } });
+    return toAttention({ ...problem, command }, cluster);
+  }
   return { ...toAttention(problem, cluster), command: next.command ?? "", next: next.says ? next : null };
+}
+
+/** Whether the step starts all nodes but these, and adds nothing that could lift a refusal. */
+function isPlainStart({ verb, options, needs }: NextStepInput, without: readonly string[]): boolean {
+  if (verb !== "start" || needs || options?.overrides?.length || options?.leader || options?.powerOn) return false;
+  return new Set(options?.without).symmetricDifference(new Set(without)).size === 0;
 }
 
 /** By cluster, and then by what identifies a problem: when it was first seen. */

@@ -298,6 +298,7 @@ function chooseNodes(
     sentence: `Muster cannot start ${names} yet, and keeps checking. ${reasons.join(". ")}`,
     start,
     isStuck: true,
+    refusedWithout: start.without,
     ...(refused.every(({ rule }) => rule === "agent-silent") && { waitsForAgents: true }),
   };
 }
