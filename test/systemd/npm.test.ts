@@ -18,9 +18,10 @@ test("the tarball has the three commands, and everything that its files import",
   const packed = new Set<string>(JSON.parse(stdout)[0].files.map(({ path }: { path: string }) => path));
   for (const name of ["muster", "muster-agent", "muster-controller"]) expect(packed).toContain(manifest.bin[name]);
   expect(files.filter((file) => file.startsWith("docs/") && !packed.has(file))).toEqual([]);
+  // In a declaration file, TypeScript resolves ./a.ts to ./a.d.ts.
   const isProvided = (name: string, file: string) =>
     name.startsWith(".")
-      ? packed.has(join(file, "..", name))
+      ? packed.has(join(file, "..", file.endsWith(".d.ts") ? name.replace(/\.ts$/, ".d.ts") : name))
       : name.startsWith("node:") || Object.keys(manifest.dependencies).some((one) => `${name}/`.startsWith(`${one}/`));
   const missing = [...packed]
     .filter((file) => /\.(tsx?|mjs)$/.test(file))
