@@ -18,7 +18,7 @@ test("the tarball has the three commands, and everything that its files import",
   const packed = new Set<string>(JSON.parse(stdout)[0].files.map(({ path }: { path: string }) => path));
   for (const name of ["muster", "muster-agent", "muster-controller"]) expect(packed).toContain(manifest.bin[name]);
   expect(files.filter((file) => file.startsWith("docs/") && !packed.has(file))).toEqual([]);
-  // In a declaration file, TypeScript resolves ./a.ts to ./a.d.ts.
+  // TypeScript resolves an import in a declaration file to the declarations of that module.
   const isProvided = (name: string, file: string) =>
     name.startsWith(".")
       ? packed.has(join(file, "..", file.endsWith(".d.ts") ? name.replace(/\.ts$/, ".d.ts") : name))
