@@ -4,7 +4,7 @@ import { expectDone } from "../adopt.ts";
 import { ADMIN } from "../three-nodes/database.ts";
 import { judge } from "../three-nodes/judge.ts";
 import { expectAllChecked, expectRefusedBeforeStop } from "../three-nodes/next-start.ts";
-import { expectRollAwaitsBackup, untilPlanNames } from "../three-nodes/running-work.ts";
+import { expectRollAwaitsBackup, untilPlanNames, untilPrinted } from "../three-nodes/running-work.ts";
 import { restore, sharedCluster } from "../three-nodes/shared-cluster.ts";
 import { readVariant } from "../variant.ts";
 import { DATA } from "./configuration.ts";
@@ -27,6 +27,7 @@ const edit = (file: string, script: string) => ({
 });
 const configure = (lines: string) => edit("/etc/my.cnf", `printf '${lines}\\n' >>`);
 const FLAG = "group_replication_bootstrap_group";
+const MODE = "group_replication_single_primary_mode";
 const STORED = `{"Version":2,"mysql_dynamic_variables":{"${FLAG}":{"Value":"ON","Metadata":{"Host":"","User":"root","Timestamp":1}}}}`;
 const DROP_IN = "/etc/systemd/system/mysql.service.d";
 
@@ -53,7 +54,12 @@ test.for([
     repair: `rm ${DROP_IN}/opts.conf /etc/default/mysql; systemctl daemon-reload`,
   },
   { says: "its next start has innodb_force_recovery = 1", ...configure("innodb_force_recovery = 1") },
-  { says: "single_primary_mode = off instead of on", ...configure("group_replication_single_primary_mode = OFF") },
+  {
+    says: "single_primary_mode = off instead of on",
+    // A change of the group's mode persists this setting, and that would override my.cnf.
+    cause: `mysql --defaults-file=/etc/my.cnf -e 'reset persist if exists ${MODE}'; ${configure(`${MODE} = OFF`).cause}`,
+    repair: configure("").repair,
+  },
   { says: "Persisted config file is corrupt", ...edit(`${DATA}/mysqld-auto.cnf`, "truncate -s 20") },
   { says: "the unit mysql is masked", cause: "systemctl mask mysql", repair: "systemctl unmask mysql" },
 ])("nothing is stopped: $says", limit, (fault) =>
@@ -114,5 +120,7 @@ test("with the instrument off, open transactions are unknown", limit, async () =
       `update performance_schema.setup_instruments set enabled = '${value}' where name = 'transaction'`,
     );
   await set("NO");
-  await untilPlanNames(hosts, database, "performance_schema has transaction off").finally(() => set("YES"));
+  await untilPrinted(hosts, `plan roll ${database.cluster} -o wide`, "performance_schema has transaction off").finally(
+    () => set("YES"),
+  );
 });

@@ -31,7 +31,9 @@ test("servers that start writable are started as a group, and one by one", { tim
     LONG.deadlineMs,
   );
   await runMuster(`stop ${CLUSTER} --yes`);
-  await withoutClient(async () => expect(await runMuster(`start ${CLUSTER} --yes`)).toContain("fence"));
+  await withoutClient(async () =>
+    expect(await runMuster(`start ${CLUSTER} --yes`)).toContain("Read-only: running the command"),
+  );
   expect(await database.inStep(hosts)).toBe(true);
   await untilItWrites(hosts);
 

@@ -8,7 +8,7 @@ import { muster } from "./shared-cluster.ts";
 
 const WITHIN_MS = 5 * 60_000;
 
-const untilPrinted = (hosts: Hosts, line: string, text: string): Promise<true> =>
+export const untilPrinted = (hosts: Hosts, line: string, text: string): Promise<true> =>
   until(`muster ${line} says "${text}"`, WITHIN_MS, async () => {
     const { stdout, stderr } = await muster(hosts, line, WITHIN_MS);
     return `${stdout} ${stderr}`.replaceAll(/\s+/g, " ").includes(text);
