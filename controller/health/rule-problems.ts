@@ -11,6 +11,7 @@ import { isEnabledHere } from "../../shared/definition/feature-flags.ts";
 import type { Definition, RequirementDefinition, RuleDefinition } from "../../shared/definition/schema.ts";
 import { withOptions } from "../../shared/definition/with-options.ts";
 import { shortenText } from "../../shared/shorten-text.ts";
+import { maskName } from "../../shared/text.ts";
 import { resolveBinding } from "../cluster/observations/bindings.ts";
 import { type ConditionOnNode, findNodeOptions } from "../cluster/observations/node-evaluation.ts";
 import { hasEnded, type ObservationReader } from "../cluster/observations/observation-reader.ts";
@@ -176,7 +177,7 @@ function findFailure(input: RuleInput, problem: HealthRule, name: string): Failu
     known: known.length > 0,
     nodes: shown.flatMap(({ node }) => node ?? []),
     seenOn: shown[0].node ?? undefined,
-    message: joinMessages(shown.map(({ refusal }) => refusal.message)),
+    message: joinAlike(shown.map(({ node, refusal }) => ({ node, message: refusal.message }))),
     passesWhen: shown[0].refusal.passesWhen,
   };
 }
@@ -281,8 +282,17 @@ function evaluateOn({ request, snapshot, boundNodes }: RuleInput, name: string, 
   return result.known ? result.value : undefined;
 }
 
-const joinMessages = (messages: readonly string[]): string =>
-  listSome(
-    messages.map((message) => shortenText(message.replaceAll(/\s+/g, " "), MESSAGE_CHARACTERS)),
-    "; ",
-  );
+/** Joins the messages of several nodes, and says once what differs only in the node's name. */
+export function joinAlike(found: readonly { readonly node: string | null; readonly message: string }[]): string {
+  const alike = Map.groupBy(found, ({ node, message }) => (node === null ? message : maskName(message, node, "NODE")));
+  const messages = [...alike.values()].flatMap(([first, ...others]) => {
+    if (!first) return [];
+    const nodes = others.flatMap(({ node }) => node ?? []);
+    return shortenMessage(first.message) + (nodes.length > 0 ? ` (likewise ${listSome(nodes)})` : "");
+  });
+  return listSome(messages, "; ");
+}
+
+const shortenMessage = (message: string): string => shortenText(message.replaceAll(/\s+/g, " "), MESSAGE_CHARACTERS);
+
+const joinMessages = (messages: readonly string[]): string => listSome(messages.map(shortenMessage), "; ");

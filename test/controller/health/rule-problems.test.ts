@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { emptyObservations, recordObservation } from "../../../controller/cluster/observations/observation-store.ts";
 import type { RunSummary } from "../../../controller/cluster/run/earlier/summarize-run.ts";
-import { readHealthObservations } from "../../../controller/health/rule-problems.ts";
+import { joinAlike, readHealthObservations } from "../../../controller/health/rule-problems.ts";
 import type { Cluster } from "../../../shared/cluster/cluster.ts";
 import type { Yield } from "../../../shared/state/observation.ts";
 import { loadBundled } from "../../simulation/products/model.ts";
@@ -31,4 +31,9 @@ test.for<[string, Yield, object]>([
 ])("%s counts for the health of a cluster only if it is newer than the last run", ([, yields, current]) => {
   expect(readAfterRun(yields, RUN_ENDED_MS - 1_000)).toMatchObject({ why: "stale" });
   expect(readAfterRun(yields, RUN_ENDED_MS + 1_000)).toMatchObject(current);
+});
+
+test("a fault of several nodes is described once", () => {
+  const found = ["a", "b", "c"].map((node) => ({ node, message: `${node} has ${node === "b" ? 5 : 9} GB left` }));
+  expect(joinAlike(found)).toBe("a has 9 GB left (likewise c); b has 5 GB left");
 });
