@@ -86,8 +86,9 @@ export function evaluate(source: string, scope: Scope): Evaluated {
   const absent = absentFrom(source, scope);
   if (absent !== null) return { known: false, reason: explainAbsence(absent), absent };
   // Unknown is common, and nobody reads the stack of its error: creating it costs more than the evaluation.
+  // V8 still inspects the stack at a limit of 0. Only a limit that is no number switches that off.
   const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = 0;
+  Object.assign(Error, { stackTraceLimit: undefined });
   beginCounting();
   try {
     const value = plain(runnable(source)(scope as Record<string, unknown>));
