@@ -1,6 +1,6 @@
 /**
  * Which tests run in each stage of `.ci/run`: first `npm test`, then `npm run guarantees`. No test runs in both.
- * An entry of the two lists is the beginning of a path. Each stage ends with its slowest files.
+ * An entry of these lists is the beginning of a path. Each stage ends with its slowest files.
  */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -36,7 +36,7 @@ export const GUARANTEES = [
 /** Their ordinary tests run in the second stage, which keeps `npm test` within ten minutes. Only the second stage fetches a browser. */
 export const DEFERRED = [
   "test/console/",
-  "test/screens/screens.test.ts",
+  "test/screens/",
   "test/fuzz/",
   "test/lab/agent.test.ts",
   "test/lab/transient-units.test.ts",
@@ -47,9 +47,21 @@ export const DEFERRED = [
   "test/released/",
   "test/controller/jobs/power/autostart/",
   "test/controller/jobs/power/ups/",
-  "test/controller/cluster/run/ocient/halfway.test.ts",
-  "test/controller/cluster/run/singlestore/halfway.test.ts",
+  "test/controller/jobs/patch/download.test.ts",
+  "test/controller/journal/snapshots.test.ts",
+  "test/controller/api/metrics/monitoring/monitoring.test.ts",
+  "test/controller/cluster/run/attended/",
+  "test/controller/cluster/run/behaviour/",
+  "test/controller/cluster/run/ocient/",
+  "test/controller/cluster/run/singlestore/",
   "test/agent/api/agent.test.ts",
+];
+
+/** These tests of the vendors' orders stay in the first stage, although their folders are deferred. */
+export const NEVER_DEFERRED = [
+  "test/controller/cluster/run/behaviour/order.test.ts",
+  "test/controller/cluster/run/ocient/order.test.ts",
+  "test/controller/cluster/run/singlestore/order.test.ts",
 ];
 
 /** Undefined where all tests run, or the files that were named. */
@@ -59,7 +71,7 @@ export const CURRENT_STAGE: string | undefined = process.env.MUSTER_STAGE;
 export function findStage(file: string, hasLongTag: boolean): "test" | "guarantees" | "long" {
   const isIn = (paths: readonly string[]): boolean => paths.some((path) => file.startsWith(path));
   if (hasLongTag || file.startsWith("test/long/")) return isIn(GUARANTEES) ? "guarantees" : "long";
-  return isIn(DEFERRED) ? "guarantees" : "test";
+  return isIn(DEFERRED) && !isIn(NEVER_DEFERRED) ? "guarantees" : "test";
 }
 
 /** Vitest's filter for the tests of a file in a stage. Empty if it can have none. */
