@@ -23,6 +23,15 @@ afterAll(async () => {
   expect(numbers.filter((number) => !keys.has(`writes/${number}`))).toEqual([]);
 });
 
+/** PostgreSQL cancels a dump on a replica that has held up the replay of a vacuum for 30 s. The dump is then taken once more. */
+async function dumpReplica(host: string): Promise<void> {
+  const dump = () => runBackup(hosts, host, `cd /; runuser -u postgres pg_dump postgres | ${SLOW_TARGET}`);
+  await dump().catch((error) => {
+    if (!String(error).includes("conflict with recovery")) throw error;
+    return dump();
+  });
+}
+
 testStaysGreen(database, {
   clusters: [SCOPE, STORE],
   async backUp() {
@@ -30,7 +39,7 @@ testStaysGreen(database, {
     const base = `PGPASSWORD=replicator pg_basebackup -h ${hosts.address(leader)} -U replicator -c fast -Ft -X fetch -D -`;
     await Promise.all([
       runBackup(hosts, CLIENT, `${base} | ${SLOW_TARGET}`),
-      runBackup(hosts, first, `cd /; runuser -u postgres pg_dump postgres | ${SLOW_TARGET}`),
+      dumpReplica(first),
       runBackup(hosts, leader, "etcdctl snapshot save /var/tmp/snapshot; etcdctl snapshot status /var/tmp/snapshot"),
     ]);
   },
