@@ -1,19 +1,19 @@
 /** Finds JSON in the output of programs, which may print other text around it. Pure. */
 import type { RawOutput } from "../state/observation.ts";
+import { firstOutputLine } from "./first-output-line.ts";
+import { isLogRecord } from "./log-record.ts";
 import type { ParseResult } from "./parser.ts";
 import { sanitize, sanitizedJson, sanitizeLines } from "./sanitize.ts";
 
 /** One object with sanitized texts, as a site's own hooks print it. Output of a failed program does not count. */
 export function readJson(raw: RawOutput): ParseResult<Readonly<Record<string, unknown>>> {
-  if (raw.exit !== 0) return { ok: false, reason: `it exited with ${raw.exit}: ${firstLine(raw.stderr)}` };
+  if (raw.exit !== 0)
+    return { ok: false, reason: `it exited with ${raw.exit}: ${firstOutputLine({ ...raw, stdout: "" })}` };
   const value = readJsonAfterBanner(raw.stdout);
   if (typeof value === "object" && value !== null && !Array.isArray(value))
     return { ok: true, value: value as Record<string, unknown> };
-  return { ok: false, reason: `its output is not one JSON object: ${firstLine(raw.stdout)}` };
+  return { ok: false, reason: `its output is not one JSON object: ${firstOutputLine({ ...raw, stderr: "" })}` };
 }
-
-const firstLine = (text: string) =>
-  (sanitizeLines(text).find((line) => line.trim() !== "") ?? "nothing printed").slice(0, 200);
 
 // Extracts JSON that a program prints among other text: warnings before it, statistics after it, several values in a row. Pure.
 
@@ -92,15 +92,4 @@ function readJsonAfterBanner(stdout: string): unknown {
   if (begin < 0) return undefined;
   const banner = text.slice(0, begin).trimEnd();
   return /[[,]$/.test(banner) || OPEN_MEMBER.test(banner) ? undefined : sanitizedJson(text.slice(begin));
-}
-
-/** A warning that is JSON itself, as the loggers of Go and Erlang write it. */
-export function isLogRecord(line: string): boolean {
-  if (!line.startsWith("{") || !line.includes('"level"')) return false;
-  const { level, msg, message } = (sanitizedJson(line) ?? {}) as Record<string, unknown>;
-  return (
-    typeof level === "string" &&
-    /^(debug|info|notice|warn|warning)$/i.test(level) &&
-    typeof (msg ?? message) === "string"
-  );
 }

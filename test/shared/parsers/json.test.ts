@@ -20,3 +20,10 @@ test("the output of a failed program does not count, and its own message is repo
     reason: "it exited with 2: no such backend",
   });
 });
+
+test("an error whose first line is only a heading is quoted with its cause", () => {
+  expect(readJson(raw("", 69, "Error:\n\n{:aborted, {:no_exists, :rabbit_queue}}\nStacktrace\n"))).toEqual({
+    ok: false,
+    reason: "it exited with 69: Error: {:aborted, {:no_exists, :rabbit_queue}}",
+  });
+});
