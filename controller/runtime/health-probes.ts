@@ -45,8 +45,6 @@ interface Round {
   /** The nodes that were up, and those that had a binding. A rule may compare a slow probe with them. */
   readonly layout: string;
   checkedAt: number;
-  /** Whether the results of this round have shown no problem. */
-  isClear: boolean;
 }
 
 export class HealthProbes {
@@ -89,20 +87,14 @@ export class HealthProbes {
     const layout = [...up, ...listBoundNodes(snapshot)].join();
     if (round?.layout === layout && now - round.askedAt < SLOW_PROBES_EVERY_MS) {
       round.checkedAt = now;
+      if (now - round.askedAt < CONFIRM_AFTER_MS) return true;
       const sinceRun = { ...snapshot, readObservation: readHealthObservations(observations, known, time, last) };
-      round.isClear ||= listRuleProblems(sinceRun, clusterRecord, new Set(up)).length === 0;
-      if (round.isClear || now - round.askedAt < CONFIRM_AFTER_MS) return true;
+      // A plan runs the slow probes too, so a problem can appear after a round that found none.
+      if (listRuleProblems(sinceRun, clusterRecord, new Set(up)).length === 0) return true;
     }
     this.#request(known, up, round === undefined);
     const { digest } = definition;
-    this.#rounds.set(cluster, {
-      digest,
-      lastRun: last?.id,
-      layout,
-      askedAt: now,
-      checkedAt: now,
-      isClear: false,
-    });
+    this.#rounds.set(cluster, { digest, lastRun: last?.id, layout, askedAt: now, checkedAt: now });
     return true;
   }
 

@@ -64,6 +64,16 @@ describe("a cluster whose nodes all run is not green if something is broken", ()
     await site.pass(115_000);
     expect(await site.listProblems()).toEqual([]);
   });
+
+  test("so does a problem that a plan has found between two rounds of the slow probes", async () => {
+    const site = await openHealthSite({ product: "singlestore" });
+    site.setFault("l1:orphans");
+    await site.muster("plan roll db");
+    site.setFault("l1:orphans", false);
+    expect(await site.listProblems()).toEqual(["unhealthy:orphans"]);
+    await site.pass(115_000);
+    expect(await site.listProblems()).toEqual([]);
+  });
 });
 
 describe("one problem hides no other", () => {
