@@ -40,6 +40,10 @@ export const DEFERRED = [
   "test/fuzz/",
   "test/lab/agent.test.ts",
   "test/lab/transient-units.test.ts",
+  "test/products/layouts/",
+  "test/states/judges.test.ts",
+  "test/controller/cli/offline/",
+  "test/agent/host/kept-passes.test.ts",
   // Whole systems
   "test/scenarios/",
   "test/simulation/",
@@ -53,7 +57,11 @@ export const DEFERRED = [
   "test/controller/cluster/run/attended/",
   "test/controller/cluster/run/behaviour/",
   "test/controller/cluster/run/ocient/",
+  "test/controller/cluster/run/preconditions/",
   "test/controller/cluster/run/singlestore/",
+  "test/controller/runtime/planning/deferred-probes.test.ts",
+  "test/controller/store/newer-events.test.ts",
+  "test/products/patroni/restarts.test.ts",
   "test/agent/api/agent.test.ts",
 ];
 
