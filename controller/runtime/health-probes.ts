@@ -1,14 +1,17 @@
 /**
  * Requests the probes that health rules read. Agents run most probes by themselves, but leave out those that load the product. Those are
- * requested every few minutes, and only of nodes that are up in a cluster on which no job is working.
+ * requested every few minutes, and only of nodes that are up in a cluster on which no job is working. A detached node that runs is
+ * also asked whether it has rejoined.
  */
 
 import type { Clock } from "../../shared/clock.ts";
+import { findProbedNode } from "../../shared/definition/coordinator.ts";
 import { resolveBinding } from "../cluster/observations/bindings.ts";
 import type { ObservationStore } from "../cluster/observations/observation-store.ts";
 import { type ClusterSnapshot, nodeStateNow } from "../cluster/plan/node-states.ts";
 import type { ClusterRecord } from "../cluster/plan/plan-types.ts";
-import { probesOf } from "../cluster/plan/required-probes.ts";
+import { probesOf, probesOn } from "../cluster/plan/required-probes.ts";
+import { listReleasedNodes } from "../cluster/plan/unfinished/released-nodes.ts";
 import { findHostDrain, listUnfinished } from "../cluster/plan/unfinished/unfinished.ts";
 import { listHealthProbes } from "../health/health-rules.ts";
 import { listRuleProblems, readHealthObservations, SLOW_PROBES_EVERY_MS } from "../health/rule-problems.ts";
@@ -37,6 +40,11 @@ interface HealthProbeDependencies {
   readonly clock: Clock;
   /** Real time, even in a rehearsal. */
   readonly realTime: Clock;
+}
+
+interface NodeProbes {
+  readonly node: string;
+  readonly probes: string[];
 }
 
 interface Round {
@@ -71,7 +79,7 @@ export class HealthProbes {
     const last = runs.last(cluster.name);
     const before = this.#rounds.get(cluster);
     const round = before?.digest === definition.digest && before.lastRun === last?.id ? before : undefined;
-    if (listHealthProbes(definition).size === 0 || (round && now - round.checkedAt < CHECK_EVERY_MS)) return false;
+    if (round && now - round.checkedAt < CHECK_EVERY_MS) return false;
     const clusterRecord = readFacts(cluster.name);
     if (listUnfinished({ cluster, clusterRecord }, { kind: "open-work" }).some(({ work }) => !work.isIdle))
       return false;
@@ -83,6 +91,7 @@ export class HealthProbes {
       readObservation: readAll,
       baseline: clusterRecord.baseline,
     };
+    this.#send(known, listRejoinProbes(snapshot, clusterRecord));
     const up = listIdleNodes(snapshot, clusterRecord);
     const layout = [...up, ...listBoundNodes(snapshot)].join();
     if (round?.layout === layout && now - round.askedAt < SLOW_PROBES_EVERY_MS) {
@@ -102,20 +111,37 @@ export class HealthProbes {
    * Requests the slow health probes of the nodes in `up`. With `isFirst`, earlier results no longer count, so the usual probes are
    * requested too, instead of waiting for the next heartbeat.
    */
-  #request({ cluster, definition }: KnownCluster, up: readonly string[], isFirst: boolean): void {
-    const { leadership, probeScheduler, realTime } = this.#dependencies;
+  #request(known: KnownCluster, up: readonly string[], isFirst: boolean): void {
+    const { cluster, definition } = known;
     const isAsked = (probe: string): boolean =>
       listHealthProbes(definition).has(probe) && (isFirst || definition.probes[probe]?.beats === false);
     const names = new Set(up);
     const wanted = cluster.nodes
       .filter(({ name }) => names.has(name))
-      .map((node) => ({ node: node.name, probes: probesOf(definition, node).filter(isAsked) }))
-      .filter(({ probes }) => probes.length > 0);
+      .map((node) => ({ node: node.name, probes: probesOf(definition, node).filter(isAsked) }));
+    this.#send(known, wanted);
+  }
+
+  #send({ cluster, definition }: KnownCluster, ofNodes: readonly NodeProbes[]): void {
+    const { leadership, probeScheduler, realTime } = this.#dependencies;
+    const wanted = ofNodes.filter(({ probes }) => probes.length > 0);
     if (wanted.length === 0) return;
     const watermark = leadership.mustLead().nextToken();
     const requests = wanted.map((one) => ({ ...one, watermark }));
     void requestInSlices(realTime, probeScheduler, cluster, definition, requests, 0, ROUTINE);
   }
+}
+
+/** The slow probes that show whether a detached node has rejoined. After a power cut it is too late to ask. */
+function listRejoinProbes(snapshot: ClusterSnapshot, clusterRecord: ClusterRecord): NodeProbes[] {
+  const { definition } = snapshot;
+  return listReleasedNodes(snapshot, clusterRecord).flatMap(({ node, goal }) => {
+    const condition = definition.conditions[goal];
+    if (!condition || ["stopped", "unknown"].includes(nodeStateNow(snapshot, node).isNow)) return [];
+    return probesOn(definition, node, condition)
+      .filter((probe) => definition.probes[probe]?.beats === false)
+      .map((probe) => ({ node: findProbedNode(snapshot, node.name, probe), probes: [probe] }));
+  });
 }
 
 /** The nodes that are up, on hosts that are not drained and run no command of Muster's. */

@@ -16,9 +16,9 @@ import {
 } from "../../cluster/plan/node-states.ts";
 import { readRelease } from "../../cluster/plan/pending-restart.ts";
 import { EMPTY_CLUSTER_RECORD } from "../../cluster/plan/plan-types.ts";
+import { listReleasedNodes } from "../../cluster/plan/unfinished/released-nodes.ts";
 import { isBackAsItself } from "../../cluster/plan/unfinished/returned-by-hand.ts";
 import { findHostDrain, listUnfinished } from "../../cluster/plan/unfinished/unfinished.ts";
-import { arrangeCluster, isNeededAtStart } from "../../cluster/plan/walk/members.ts";
 import { bootsLog, readRunNumber } from "../../store/desired-state/boot-record.ts";
 import { findStoppingWork, readIntent } from "../../store/desired-state/desired-state.ts";
 import { clusterRecordLog, readDesiredState } from "../../store/projection.ts";
@@ -78,19 +78,16 @@ async function recordUndeclared(
 
 /** Records that a detached node has rejoined. A start may leave out a detached node, but not once the cluster counts on it again. */
 async function recordRejoined({ store, clock }: BindingRecorderDependencies, snapshot: ClusterSnapshot): Promise<void> {
-  const { cluster, definition } = snapshot;
+  const { cluster } = snapshot;
   const clusterRecord = store.state.clusterRecords.get(cluster.name) ?? EMPTY_CLUSTER_RECORD;
-  for (const { debt } of listUnfinished({ cluster, clusterRecord }, { kind: "debt" })) {
-    const node = findNode(cluster, debt.node);
-    if (!node || debt.unconfirmed || !isNeededAtStart(arrangeCluster(snapshot), node)) continue;
-    const [action, cause] = Object.entries(definition.actions).find(([, { owes }]) => owes?.what === debt.what) ?? [];
-    if (!action || !cause?.goal || !isSeenFalse(evaluateState(snapshot, node, cause.goal))) continue;
+  for (const { node, what, action, goal } of listReleasedNodes(snapshot, clusterRecord)) {
+    if (!isSeenFalse(evaluateState(snapshot, node, goal))) continue;
     await store.write(clusterRecordLog(cluster.name), {
       type: "debt-doubted",
       atMs: clock.wall(),
       ignorable: true,
       node: node.name,
-      what: debt.what,
+      what,
       action,
     });
   }
