@@ -133,7 +133,27 @@ function evaluateRun(
   const { refused } = applyWindowRule(made, cluster, options, null, wallMs);
   const ofTool = options.byTask && made.rollout?.canary ? [refuseCanary(`task ${options.byTask}`)] : [];
   const ofWait = isAdvice && verb === "start" ? refuseWaitingStart(now, made) : [];
-  return [...ofTool, ...refused.filter(({ rule }) => !undecided.includes(rule)), ...ofWait];
+  const isDecided = (refusal: Refusal): boolean =>
+    !undecided.includes(refusal.rule) && !lacksOnlyProbes({ ...now, readObservation }, made, refusal);
+  return [...ofTool, ...refused.filter(isDecided), ...ofWait];
+}
+
+/** Whether the plan is refused as `unseen` only because a goal of that node reads a slow probe, which a real plan would run. */
+function lacksOnlyProbes(now: ClusterNow, { phases }: Plan, { rule, override }: Refusal): boolean {
+  const node = rule === "unseen" ? now.cluster.nodes.find(({ name }) => override === `unseen:${name}`) : undefined;
+  if (!node) return false;
+  const causes = new Set<string>();
+  const readObservation: ObservationReader = (name, probe) => {
+    const reading = now.readObservation(name, probe);
+    if (!reading.seen) causes.add(now.definition.probes[probe]?.beats === false ? reading.why : "usual-probe");
+    return reading;
+  };
+  const snapshot = { ...now, readObservation, baseline: now.clusterRecord.baseline };
+  const phase = phases.find(
+    ({ nodes, until }) =>
+      until !== null && nodes.includes(node.name) && evaluateState(snapshot, node, until).verdict.holds === "unknown",
+  );
+  return phase !== undefined && causes.size === 1 && causes.has("not-looked");
 }
 
 /**
