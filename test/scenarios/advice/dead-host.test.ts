@@ -146,6 +146,8 @@ test("a dead coordinator is to come back before a person gives up the leader's u
   site.setFault("e1:volume-empty");
   breakHost(site, "c1");
   await site.pass(180_000);
+  // Only a plan reads the copy of a stopped node.
+  await site.exits(3, "plan start db");
   const status = (await site.muster("status")).out.replaceAll(/\s+/g, " ");
   expect(status).toMatch(/First bring back the silent agent on c1\. .*e1 must not start first/);
 });

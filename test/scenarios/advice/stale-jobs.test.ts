@@ -173,6 +173,8 @@ test("SingleStore: the guard of versions outlives the run that it has paused", a
   site.tasks.perform = (node) => void (site.stage.world as SingleStoreHosts).versions.set(node, "9.0.1");
   await site.carryOut("roll db --while-down change");
   await abort(site);
+  // The master has detached l1, and not the leaf whose turn was next.
+  expect((await site.muster("why db.1")).out).not.toContain("l2: detached");
   expect(await site.exits(1, "status --check")).not.toContain("muster resume");
   expect(await site.exits(3, "resume db --yes")).toContain("--override version-changed");
   expect(site.tasks.begun).toHaveLength(1);

@@ -14,6 +14,7 @@ import { watching } from "../base/timers.ts";
 import { isCausedBy } from "../model/pause-reasons.ts";
 import { currentPhase, getActingNode, type Run } from "../model/run.ts";
 import { shortList } from "../model/truncate-evidence.ts";
+import { evaluateNode } from "../nodes/evaluate-node.ts";
 import { endRun, finishRun } from "./end-run.ts";
 import { BEFORE_END, BEFORE_PHASE, INTERRUPTIONS, type Intervention, WRAPPERS } from "./features.ts";
 import { addFirstStartProbes } from "./phase/early-probes.ts";
@@ -27,6 +28,8 @@ import { findLostDebt } from "./step/issue-command.ts";
  * check the host.
  */
 const RESOLVE_WITHIN_MS = 60_000;
+/** How long an abort waits for the probes of a node before it assumes that something must be restored there. */
+const DEBT_PROBE_MS = 5_000;
 
 export function decide(run: Run, input: DecisionInput): Decision {
   const wrappers = WRAPPERS.filter(({ appliesTo }) => appliesTo(run));
@@ -60,10 +63,7 @@ function decideNext(run: Run, input: DecisionInput): Decision {
   if (run.status.is === "aborting") {
     if (awaited.length > 0)
       return rest(input, `Aborting: waiting for running commands.${stillRunning(run)}${adviseOnAbort(run, input)}`);
-    const event = findLostDebt(run, input);
-    if (event)
-      return { ...rest(input, "Aborting: recording what must be restored."), effects: [{ do: "append", event }] };
-    return endRun(run, input, "aborted");
+    return recordLostDebt(run, input) ?? endRun(run, input, "aborted");
   }
   const interruption = askInOrder(INTERRUPTIONS, run, input);
   if (interruption) return interruption;
@@ -73,6 +73,19 @@ function decideNext(run: Run, input: DecisionInput): Decision {
     ? (askInOrder(BEFORE_PHASE, run, input) ??
         addFirstStartProbes(run, input, current.phase, startPhase(run, input, current.index)))
     : pauseIfRebooted(run, input, current.phase, advancePhase(run, input, current.index));
+}
+
+/** Records a debt that the journal may lack. If that rests on an unknown state of the node, the node is probed first. */
+function recordLostDebt(run: Run, input: DecisionInput): Decision | null {
+  const event = findLostDebt(run, input);
+  if (event?.type !== "debt-owed") return null;
+  const plan = currentPhase(run)?.phase.plan;
+  const isCurrent = plan !== undefined && plan.action === event.unconfirmed && plan.nodes.includes(event.node);
+  const goal = isCurrent ? evaluateNode(run, input, event.node, plan.until, 0) : undefined;
+  const timers = watching(input.timers, `lost-debt/${event.node}`, input.now);
+  if (goal?.verdict.holds === "unknown" && input.now - timers.sinceMs < scaledDeadline(DEBT_PROBE_MS, input.speed))
+    return { sentence: `Aborting: checking the state of ${event.node}.`, timers, effects: [goal.probeRequest] };
+  return { sentence: "Aborting: recording what must be restored.", timers, effects: [{ do: "append", event }] };
 }
 
 function askInOrder(interventions: readonly Intervention[], run: Run, input: DecisionInput): Decision | null {
