@@ -1,6 +1,5 @@
 /** Which rules, requirements and checks of a definition are about health, and which probes they read. Pure. */
 
-import { variableOf } from "../../shared/definition/conditions/probe-variable.ts";
 import { goalOf } from "../../shared/definition/goals.ts";
 import type { ProblemDefinition } from "../../shared/definition/schema/health-schema.ts";
 import type { Definition, PhaseDefinition } from "../../shared/definition/schema.ts";
@@ -8,7 +7,7 @@ import { memoizeLast } from "../../shared/memoize-last.ts";
 import { isIntrusive } from "../../shared/state/intrusive-probe.ts";
 import { listDefinedChecks } from "../cluster/plan/checks/identity.ts";
 import { isReachedByRun } from "../cluster/plan/checks/requirement.ts";
-import { probesOn, probesReadBy } from "../cluster/plan/required-probes.ts";
+import { probesOn, probesReadBy, probesReadOnOthers } from "../cluster/plan/required-probes.ts";
 
 export interface HealthRule extends Omit<ProblemDefinition, "cost" | "remedy"> {
   readonly code: "unhealthy" | "would-not-start";
@@ -68,14 +67,10 @@ export const listHealthProbes = memoizeLast((definition: Definition): ReadonlySe
       return [rule?.passes, rule?.agree, rule?.says, checks[name]?.passes, checks[name]?.says];
     }),
   ].filter((source) => source !== undefined);
-  // A rule reads the probes of other nodes as fields of `peers` and `bearer`.
-  const ofOthers = sources.filter((source) => /\b(peers|bearer)\b/.test(source));
-  const isField = (probe: string): boolean =>
-    ofOthers.some((source) => new RegExp(`\\.${variableOf(probe)}\\b`).test(source));
   const conditions = names.flatMap((name) => definition.conditions[definition.requirements[name]?.show ?? ""] ?? []);
   const probes = [
     ...probesReadBy(definition, anyNode, sources),
-    ...Object.keys(definition.probes).filter(isField),
+    ...probesReadOnOthers(definition, sources),
     ...conditions.flatMap((condition) => probesOn(definition, anyNode, condition)),
   ];
   return new Set(probes.filter((probe) => probe in definition.probes && !isIntrusive(definition.probes[probe])));

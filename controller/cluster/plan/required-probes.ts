@@ -72,6 +72,14 @@ export function probesReadBy(definition: Definition, node: Roles, sources: reado
   );
 }
 
+/** The probes that these expressions read on other nodes, as fields of `peers` and `bearer`. */
+export function probesReadOnOthers(definition: Definition, sources: readonly string[]): string[] {
+  const ofOthers = sources.filter((source) => freeNames(source).has("peers") || freeNames(source).has("bearer"));
+  return Object.keys(definition.probes).filter((probe) =>
+    ofOthers.some((source) => new RegExp(`\\.${variableOf(probe)}\\b`).test(source)),
+  );
+}
+
 function read(definition: Definition, node: Roles, condition: ConditionDefinition): string[] {
   const names = [...Object.keys(definition.probes), ROLL_CALL_PROBE];
   const variables = new Map(names.map((name) => [variableOf(name), name]));

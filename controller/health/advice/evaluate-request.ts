@@ -203,13 +203,18 @@ function listRulesOfUnaskedCopies(now: ClusterNow, readObservation: ObservationR
   });
 }
 
-/** Returns a reader that treats an old result as never probed, unless the whole node is unknown. Heartbeats renew only some probes. */
-function forgetOldResults({ readObservation, nodes }: ClusterNow): ObservationReader {
-  const unknown = new Set(nodes.flatMap(({ node, isNow }) => (isNow === "unknown" ? node : [])));
+/**
+ * Returns a reader that treats an old result as never probed, because heartbeats renew only some probes. On a node whose state is unknown,
+ * that holds only for the slow probes, and only while its agent answers.
+ */
+function forgetOldResults({ definition, readObservation, nodes, isHeard }: ClusterNow): ObservationReader {
+  const hostOfUnknown = new Map(nodes.flatMap(({ node, host, isNow }) => (isNow === "unknown" ? [[node, host]] : [])));
   return (node, probe) => {
     const reading = readObservation(node, probe);
     if (reading.seen || (reading.why !== "stale" && reading.why !== "not-looked")) return reading;
-    return { ...reading, why: unknown.has(node) ? "stale" : "not-looked" };
+    const host = hostOfUnknown.get(node);
+    const isUnasked = host === undefined || (isHeard(host) && definition.probes[probe]?.beats === false);
+    return { ...reading, why: isUnasked ? "not-looked" : "stale" };
   };
 }
 

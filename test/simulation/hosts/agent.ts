@@ -152,7 +152,7 @@ export async function beginAgent(ports: AgentPorts): Promise<AgentLife> {
       return { yields, raw: Reflect.get(yields, PRINTED) };
     },
     probesOf: (node) => probeNames(definitionOf(node), node),
-    onBeat: (node, probe) => !definitionOf(node).probes[probe]?.verbs,
+    onBeat: (node, probe) => definitionOf(node).probes[probe]?.beats !== false,
     clock,
     paceOf: (node, probe) => findPace(definitionOf(node), probe),
     runsCommand: (node, probe) => "run" in (definitionOf(node).probes[probe] ?? {}),

@@ -10,10 +10,10 @@ import { matchRow, type Row } from "../../observations/match-member.ts";
 import { nodeScope } from "../../observations/node-evaluation.ts";
 import { listDrainedNodes } from "../drain/drained-nodes.ts";
 import { isRollHalf } from "../drain/roll-halves.ts";
-import type { ClusterSnapshot } from "../node-states.ts";
+import { type ClusterSnapshot, nodeStateNow } from "../node-states.ts";
 import type { BoundNodes } from "../phases/select.ts";
 import type { PlanRequest } from "../plan-types.ts";
-import { probesOf } from "../required-probes.ts";
+import { probesOf, probesReadOnOthers } from "../required-probes.ts";
 import { findRecordedNode } from "../unfinished/rivalry.ts";
 
 type Values = Readonly<Record<string, unknown>>;
@@ -85,8 +85,22 @@ export function isMissingInCapture(request: PlanRequest, node: ClusterNode, expr
   const read = probesOf(request.definition, node).filter(
     (probe) => names.has(variableOf(probe)) || names.has("bearer"),
   );
-  return read.some((probe) => !isInCapture(request, node, probe)) || (names.has("row") && !hasListing(request));
+  return (
+    read.some((probe) => !isInCapture(request, node, probe)) ||
+    (names.has("row") && !hasListing(request)) ||
+    probesReadOnOthers(request.definition, [expression]).some((probe) => listMissingOnRunningNodes(request).has(probe))
+  );
 }
+
+/** The probes that the capture lacks although a running node could answer them. */
+const listMissingOnRunningNodes = memoizeLast((request: PlanRequest): ReadonlySet<string> => {
+  const snapshot = { ...request, baseline: request.clusterRecord.baseline };
+  return new Set(
+    request.cluster.nodes
+      .filter((node) => !["stopped", "unknown"].includes(nodeStateNow(snapshot, node).isNow))
+      .flatMap((node) => probesOf(request.definition, node).filter((probe) => !isInCapture(request, node, probe))),
+  );
+});
 
 /** Whether the capture has any listing. A node's row may be in any of them, and its absence from a listing counts as an observation. */
 const hasListing = (request: PlanRequest) =>
