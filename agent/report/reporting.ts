@@ -3,13 +3,11 @@
  * Nothing in this folder may ever start a command of a product.
  */
 
-import { networkInterfaces } from "node:os";
 import type { Bus } from "../../shared/bus/bus.ts";
 import { type Clock, systemClock } from "../../shared/clock.ts";
 import type { AgentConfig } from "../../shared/config/agent.ts";
 import { listWrongSettings } from "../../shared/config/find-mistakes.ts";
 import type { Definition } from "../../shared/definition/schema.ts";
-import { tryOr } from "../../shared/errors.ts";
 import type { Logger } from "../../shared/log.ts";
 import {
   type AvailableDefinitions,
@@ -26,6 +24,7 @@ import type { InventoryInput } from "../../shared/wire/generated/muster/state/v1
 import type { ProbeService } from "../api/api-types.ts";
 import { listNodeUnits } from "../commands/resolve-command.ts";
 import { systemAccounts } from "../host/accounts.ts";
+import { listHostAddresses } from "../host/addresses.ts";
 import { ProbeProcessGroups } from "../host/probe-process-groups.ts";
 import { nodeDefinition } from "../node-definition.ts";
 import type { NodeRef } from "../node-ref.ts";
@@ -358,6 +357,5 @@ function listProductUnits(
 }
 
 function findHostAddress(): string {
-  const addresses = Object.values(tryOr(networkInterfaces, {})).flat();
-  return addresses.find((one) => one && !one.internal && !one.scopeid)?.address ?? "";
+  return listHostAddresses().find((one) => !one.internal && !one.scopeid)?.address ?? "";
 }

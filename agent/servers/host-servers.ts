@@ -3,7 +3,7 @@
  * and remembered on disk: a stopped server must be started as it ran.
  */
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { hostname, networkInterfaces } from "node:os";
+import { hostname } from "node:os";
 import { join } from "node:path";
 import { z } from "zod";
 import type { Clock } from "../../shared/clock.ts";
@@ -16,6 +16,7 @@ import { tryOr } from "../../shared/errors.ts";
 import { replaceFileSync } from "../../shared/replace-file.ts";
 import { DISCOVERY, type FoundServer, foundServerSchema, type Site } from "../../shared/state/found-server.ts";
 import { describeError } from "../../shared/text.ts";
+import { listHostAddresses } from "../host/addresses.ts";
 import type { NodeRef } from "../node-ref.ts";
 import type { ProbeDependencies, ServerFinder } from "../probes/probe-dependencies.ts";
 import { withoutSuffix } from "../systemd/next-start.ts";
@@ -175,7 +176,6 @@ export class HostServers implements ServerFinder {
       name,
       this.#chooseUnit(definition, name, server, null),
     ]);
-    const interfaces = () => Object.values(networkInterfaces()).flatMap((all) => all ?? []);
     const isDiscovery = node.cluster === DISCOVERY;
     const resolved = this.#names?.listResolved(node);
     return {
@@ -187,7 +187,7 @@ export class HostServers implements ServerFinder {
       drift: state.error === "" ? drift : [...drift, `its servers could not be looked for: ${state.error}`],
       addresses:
         isDiscovery || definition.layout?.members
-          ? [hostname(), ...tryOr(interfaces, []).map(({ address }) => address)]
+          ? [hostname(), ...listHostAddresses().map(({ address }) => address)]
           : [],
     };
   }
