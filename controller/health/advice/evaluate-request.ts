@@ -129,7 +129,7 @@ function evaluateRun(
   const options = narrowToUndo(request);
   const readObservation = forgetOldResults(now);
   const made = plan({ ...request, options, readObservation, probing: "capture", wallMs });
-  const undecided = listRulesOfUnaskedCopies(now, readObservation);
+  const undecided = listRulesOfUnaskedCopies({ ...now, readObservation }, options.without);
   const { refused } = applyWindowRule(made, cluster, options, null, wallMs);
   const ofTool = options.byTask && made.rollout?.canary ? [refuseCanary(`task ${options.byTask}`)] : [];
   const ofWait = isAdvice && verb === "start" ? refuseWaitingStart(now, made) : [];
@@ -187,19 +187,21 @@ function refuseWaitingStart(now: ClusterNow, { phases, without }: Plan): Refusal
 
 /**
  * Lists the rules about copies that cannot be evaluated yet. Only a plan asks a stopped node for its copy of the data, and until then it is
- * unknown whether the copy can be read.
+ * unknown whether the copy can be read. A start without the last leader stays refused meanwhile, because its copy is probably the newest.
  */
-function listRulesOfUnaskedCopies(now: ClusterNow, readObservation: ObservationReader): string[] {
+function listRulesOfUnaskedCopies(now: ClusterNow, without: readonly string[]): string[] {
   return Object.keys(now.definition.bindings).flatMap((name) => {
     const unasked = new Set<string>();
     const noteUnasked: ObservationReader = (node, probe) => {
-      const reading = readObservation(node, probe);
+      const reading = now.readObservation(node, probe);
       if (!reading.seen && reading.why === "not-looked") unasked.add(node);
       return reading;
     };
     copiesOf(now.cluster, now.definition, name, noteUnasked, []);
     const isOpen = [...unasked].some((node) => readState(now, node) === "stopped");
-    return isOpen ? [`${name}-unread`, `${name}-unconfirmed`] : [];
+    if (!isOpen) return [];
+    const lacksLeader = without.includes(now.clusterRecord.bindings[name]?.node ?? "");
+    return lacksLeader ? [`${name}-unread`] : [`${name}-unread`, `${name}-unconfirmed`];
   });
 }
 

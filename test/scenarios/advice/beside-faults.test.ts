@@ -78,3 +78,20 @@ test("autostart's alarm about a silent host names no plan that is refused", asyn
   expect(attention.map(({ reason }: { reason: string }) => reason)).toContain("autostart-blocked");
   for (const { command } of attention) await site.exits(0, command.replace("muster ", ""));
 });
+
+test("after a crash of all nodes, no start is advised that leaves out the last leader's drained host", async () => {
+  const site = await buildSite({ product: "atscale" });
+  const { world } = site.stage;
+  await site.carryOut("restart db");
+  const leader = site.office().readClusterRecord("db").bindings.leader?.node ?? "";
+  const nodes = ["q1", "q2", "e2", "e1", "c1"];
+  for (const node of nodes) world.killed?.(node);
+  for (const node of nodes) world.revived?.(node, { isHeld: () => true, isOrdered: false });
+  await site.pass(NOTICED_MS);
+  await site.carryOut(`host drain ${leader}`);
+  await site.pass(NOTICED_MS);
+  const status = await site.exits(0, "status db");
+  expect(status).not.toContain(`--without ${leader}`);
+  expect(status).toContain(`muster host return ${leader}`);
+  await site.exits(3, `plan start db --without ${leader}`);
+});
