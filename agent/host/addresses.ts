@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { type NetworkInterfaceInfo, networkInterfaces } from "node:os";
 import { tryOr } from "../../shared/errors.ts";
 
-/** By interface, as last seen. */
+/** The addresses that each interface had when it was last seen up. */
 const known = new Map<string, readonly NetworkInterfaceInfo[]>();
 
 /**

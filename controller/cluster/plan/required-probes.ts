@@ -72,7 +72,7 @@ export function probesReadBy(definition: Definition, node: Roles, sources: reado
   );
 }
 
-/** The probes that these expressions read on other nodes, as fields of `peers` and `bearer`. */
+/** Lists the probes that these expressions read on other nodes: through `peers`, or through `bearer`, which is the leader. */
 export function probesReadOnOthers(definition: Definition, sources: readonly string[]): string[] {
   const ofOthers = sources.filter((source) => freeNames(source).has("peers") || freeNames(source).has("bearer"));
   return Object.keys(definition.probes).filter((probe) =>
