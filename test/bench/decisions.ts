@@ -51,8 +51,8 @@ probes:
   light: { tcp: ["1"] }
   wire: { tcp: ["2"] }
 conditions:
-  lit: { says: it shines, all: [{ that: light.on && wire.on, says: '"shines"', else: '"is dark"' }] }
-  dark: { says: it is dark, all: [{ that: "!light.on && !wire.on", says: '"is dark"', else: '"shines"' }] }
+  lit: { says: it shines, all: [{ that: 'light.ports[0].state == "open" && wire.ports[0].state == "open"', says: '"shines"', else: '"is dark"' }] }
+  dark: { says: it is dark, all: [{ that: 'light.ports[0].state == "closed" && wire.ports[0].state == "closed"', says: '"is dark"', else: '"shines"' }] }
 procedures:
   stop:
     phases:
@@ -89,7 +89,8 @@ async function stopAll(count: number): Promise<number> {
   const observed = (node: string, probe: string, token: number) => {
     sequence += 1;
     const about = { cluster: cluster.name, node, host: node, probe, token, asker: "", boot: "b", start: "s", sequence };
-    const value = probe === ROLL_CALL_PROBE ? rollCall(definition.digest) : { on: !dark.has(node) };
+    const ports = [{ port: 1, state: dark.has(node) ? "closed" : "open" }];
+    const value = probe === ROLL_CALL_PROBE ? rollCall(definition.digest) : { ports };
     const yields = { result: "seen" as const, value };
     const observation = { ...about, atMs: 0, tookMs: 5, digest: definition.digest, yields };
     recordObservation(observations, { observation, receivedAt: clock.now(), retained: false });

@@ -4,6 +4,7 @@ import type { KnownCluster } from "../../controller/store/cluster-registry.ts";
 import type { ClusterNode } from "../../shared/cluster/cluster.ts";
 import { readCluster } from "../../shared/cluster/load-cluster.ts";
 import type { Observation } from "../../shared/state/observation.ts";
+import { BUILD } from "../../shared/version.ts";
 import type { AgentBeat } from "../../shared/wire/codecs.ts";
 import { atscale, leader, listing, replica, upNode } from "../support/atscale-sight.ts";
 
@@ -40,7 +41,7 @@ export function reportOf(
     runs: [],
     journal: "j",
     epoch: 1,
-    version: "1",
+    version: BUILD,
     address: `${host}:7420`,
   };
   return {
