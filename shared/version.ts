@@ -15,6 +15,13 @@ export const BUILD: string = `${version}+${gitHead?.replace(/^([0-9a-f]{7})[0-9a
 /** The oldest minor version whose programs work with this one. Stored data of every release is still read. */
 export const OLDEST_SUPPORTED = "0.6";
 
-/** False for a test or a build without a version: nothing is known against it. */
-export const isOutdated = (version: string): boolean =>
-  /^\d+\.\d+\./.test(version) && version.localeCompare(OLDEST_SUPPORTED, "en", { numeric: true }) < 0;
+const [OLDEST_MAJOR = 0, OLDEST_MINOR = 0] = OLDEST_SUPPORTED.split(".").map(Number);
+
+/**
+ * Whether a program is too old to work with this one. A test or a build without a version is not. Each read of an observation calls this,
+ * and `localeCompare` would be too slow for that.
+ */
+export function isOutdated(version: string): boolean {
+  const match = /^(\d+)\.(\d+)\./.exec(version);
+  return match !== null && (Number(match[1]) - OLDEST_MAJOR || Number(match[2]) - OLDEST_MINOR) < 0;
+}

@@ -35,6 +35,7 @@ import { fleetHandlers } from "./fleet-service.ts";
 import { type ConsoleLink, consoleCalls, memberCalls } from "./handlers/member-handler.ts";
 import { createReplicationCalls } from "./handlers/replication-handler.ts";
 import { keepMutes } from "./health/mute-keeper.ts";
+import { renewAssessment } from "./health/read-health.ts";
 import { type LocalCalls, localCalls } from "./local-calls.ts";
 import { createDeviceLogin, type DeviceLoginOptions } from "./logins/device-login.ts";
 import { getNodeTable } from "./nodes/node-table.ts";
@@ -141,7 +142,9 @@ export async function openApi(options: ApiOptions): Promise<Api> {
     rightsOf: (caller) => rightsOfCaller(rules, caller),
     begin: (orchestrator) => {
       begun = orchestrator;
-      void getNodeTable(orchestrator).keepCurrent(systemClock, log, signal);
+      void getNodeTable(orchestrator).keepCurrent(systemClock, log, signal, (known) =>
+        renewAssessment(orchestrator, known, clock.wall()),
+      );
       void keepMutes(orchestrator, clock, log, signal);
       admitToFleet = fleetAdmission(orchestrator, rules);
       handlers = { ...fleetHandlers(orchestrator, log, signal, clock), ...handlers };

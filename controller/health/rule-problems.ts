@@ -57,8 +57,9 @@ export function readHealthObservations(
   const sinceRunMs = lastRun?.status.is === "ended" ? (wallMs - lastRun.status.atMs) * observations.speed : -1;
   return (node, probe) => {
     const reading = (definition.probes[probe]?.beats === false ? readSlow : readUsual)(node, probe);
+    if (sinceRunMs < 0 || !hasEnded(reading)) return reading;
     const receivedAt = observations.observations.get(observationKey(cluster.name, node, probe))?.receivedAt ?? now;
-    const isOutdated = hasEnded(reading) && sinceRunMs >= 0 && now - receivedAt > sinceRunMs;
+    const isOutdated = now - receivedAt > sinceRunMs;
     return isOutdated ? { seen: false, why: "stale", reason: `${node} was not checked since the last run` } : reading;
   };
 }

@@ -139,7 +139,7 @@ export async function storeClusterFile(
   });
   const stored = store.state.files.get(name);
   if (stored) clusters.add(name, stored);
-  forgetMovedNodes(dependencies.observations, (cluster, node) => clusters.hostOf(cluster, node));
+  forgetMovedNodes(dependencies.observations, name, (node) => clusters.hostOf(name, node));
   return { name, changed: true };
 }
 

@@ -225,8 +225,7 @@ export class Orchestrator implements OrchestratorApi {
     return await removeCluster(this.#parts, name, { who, reason }, holds);
   };
 
-  listHeldNodes = (cluster: string): string[] =>
-    this.#parts.holds.list(cluster).flatMap(({ owner, isInForce }) => (owner && isInForce ? owner.node.name : []));
+  listHeldNodes = (cluster: string): string[] => this.#parts.holds.listHeldNodes(cluster);
   listHoldFaults: OrchestratorApi["listHoldFaults"] = () => this.#parts.holds.listFaults();
   isRemovedCluster = (name: string): boolean => this.#parts.store.state.removed.has(name);
   releaseNodes = (host: string): void => releaseNodes(this.#parts, host);

@@ -27,13 +27,18 @@ interface KeptAssessment {
 /** By the cluster's entry in the node table, which a new file or definition replaces. */
 const kept = new WeakMap<object, KeptAssessment>();
 
-export function readAssessment(orchestrator: OrchestratorApi, view: ClusterView): Assessment {
+/** Returns a cluster's assessment. In a large fleet, changed observations may go unread for `maxAgeMs` while no node changes its state. */
+export function readAssessment(
+  orchestrator: OrchestratorApi,
+  view: ClusterView,
+  maxAgeMs = LARGE_FLEET_EVERY_MS,
+): Assessment {
   const table = getNodeTable(orchestrator);
   const owner = table.findEntries(view.cluster.name) ?? view;
   const inputs = listInputs(orchestrator, view);
   const known = kept.get(owner);
   const isSame = known?.inputs.length === inputs.length && known.inputs.every((input, i) => input === inputs[i]);
-  if (isSame && table.isLarge && view.now - known.checkedAt < LARGE_FLEET_EVERY_MS) return known.assessment;
+  if (isSame && table.isLarge && view.now - known.checkedAt < maxAgeMs) return known.assessment;
   const { readObservation } = view.snapshot;
   const lastRun = isSame ? known.lastRun : view.listRuns()[0];
   const readForRules = readHealthObservations(view.observations, view, view, lastRun);

@@ -1,6 +1,6 @@
 /** Collects what the model of health reads from the orchestrator and the node table. It decides nothing. */
 
-import { listNodesOn } from "../../../shared/cluster/cluster.ts";
+import { isLarge, listNodesOn } from "../../../shared/cluster/cluster.ts";
 import { leavesUp, takesClusters } from "../../../shared/verbs.ts";
 import type { Approval } from "../../cluster/approvals/approval.ts";
 import { type AgentPresence, agentPresence } from "../../cluster/observations/agent-presence.ts";
@@ -9,14 +9,18 @@ import { type ClusterHealth, evaluateHealth, type FleetSituation } from "../../h
 import type { ClusterView, Shutdown } from "../../health/cluster-view.ts";
 import { findHostsOff } from "../../health/shutdowns.ts";
 import { notNewest } from "../../runtime/planning/planner.ts";
+import type { KnownCluster } from "../../store/cluster-registry.ts";
 import { waitingFor } from "../messages/approval-message.ts";
 import { readBindings } from "../messages/bindings-message.ts";
-import type { CurrentCluster } from "../messages/cluster-state.ts";
+import { type CurrentCluster, currentCluster } from "../messages/cluster-state.ts";
 import { unreachableHosts } from "../messages/hosts-message.ts";
 import { foreseeRefusal } from "../messages/next-steps.ts";
 import { meanwhile, ongoingWorkNow } from "../messages/run-message.ts";
 import type { OrchestratorApi } from "../orchestrator-api.ts";
 import { readAssessment } from "./kept-assessments.ts";
+
+/** The node table renews an assessment at this age, some passes before a reader would have to. */
+const RENEW_AFTER_MS = 20_000;
 
 /** Returns the function that reads one cluster's health at this moment. */
 export function createHealthReader(
@@ -44,6 +48,17 @@ export function createHealthReader(
     const records = { approvals, outdatedDefinition: notNewest({ ...known, behind }), fileWarning: known.warning };
     return evaluateHealth(view, readAssessment(orchestrator, view), records, fleet);
   };
+}
+
+/**
+ * Renews a cluster's assessment in the background, so that a status of a large fleet does not assess all clusters in one turn of the event
+ * loop. A large cluster is left to its readers, because it would take as long here.
+ */
+export function renewAssessment(orchestrator: OrchestratorApi, known: KnownCluster, wallMs: number): void {
+  if (isLarge(known.cluster)) return;
+  const hostsOff = findHostsOff(orchestrator.jobs.listSwitches(), orchestrator.observations, orchestrator.now());
+  const view = buildView(orchestrator, currentCluster(orchestrator, known), hostsOff, wallMs);
+  readAssessment(orchestrator, view, RENEW_AFTER_MS);
 }
 
 function buildView(

@@ -39,6 +39,8 @@ interface ClusterEntries {
   summarized?: { readonly states: readonly NodeEntry["state"][]; readonly at: number };
 }
 
+type UpdateListener = (known: KnownCluster) => void;
+
 const tables = new WeakMap<OrchestratorApi, NodeTable>();
 
 export function getNodeTable(orchestrator: OrchestratorApi): NodeTable {
@@ -121,8 +123,11 @@ class NodeTable {
     return all.sort((a, b) => compareText(a.known.cluster.name, b.known.cluster.name));
   }
 
-  /** Until the signal aborts. Never rejects. */
-  async keepCurrent(clock: Clock, log: Logger, signal: AbortSignal): Promise<void> {
+  /**
+   * Updates the table until the signal aborts. Never rejects. In a large fleet, `onUpdated` is called for a cluster when one of its nodes
+   * has changed, and otherwise every few seconds.
+   */
+  async keepCurrent(clock: Clock, log: Logger, signal: AbortSignal, onUpdated?: UpdateListener): Promise<void> {
     [this.#clock, this.#isKeptCurrent] = [clock, true];
     while (!signal.aborted) {
       const steps = this.#openAll()
@@ -130,7 +135,7 @@ class NodeTable {
         .flatMap(({ cluster }) => {
           // A file may have been applied since this pass began.
           const known = this.#clusters.get(cluster.name)?.known;
-          return known ? this.#listSteps(known) : [];
+          return known ? this.#listSteps(known, onUpdated) : [];
         });
       let failure: unknown;
       // A fault in one cluster must not leave the later ones with old states.
@@ -150,7 +155,7 @@ class NodeTable {
     }
   }
 
-  *#listSteps(known: KnownCluster): Generator<() => void> {
+  *#listSteps(known: KnownCluster, onUpdated?: UpdateListener): Generator<() => void> {
     const cluster = this.#open(known);
     const { observations } = this.#orchestrator;
     const look = () => {
@@ -170,10 +175,11 @@ class NodeTable {
       cluster.starting = findStartingNodes(instant.snapshot, states, observations, instant.now);
       cluster.rivalsSince = timeRivals(known, instant.snapshot, instant.now);
       const leader = findLeader(instant.snapshot, readBindings(instant.snapshot));
-      if (leader === cluster.leader) return;
-      for (const entry of cluster.entries)
+      for (const entry of leader === cluster.leader ? [] : cluster.entries)
         if (entry.node.name === leader || entry.node.name === cluster.leader) entry.revision = ++this.revision;
       cluster.leader = leader;
+      // A file may have been applied since these steps began.
+      if (this.isLarge && this.#clusters.get(known.cluster.name) === cluster) onUpdated?.(known);
     };
   }
 

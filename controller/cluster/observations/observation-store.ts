@@ -104,14 +104,16 @@ export function recordObservation(observations: ObservationStore, received: Rece
 export const isOfOtherHost = ({ host }: Observation, declared: string | null): boolean =>
   declared !== null && declared !== host;
 
-/** Drops what hosts have reported about nodes that their cluster file now declares on other hosts. */
+/** Drops what hosts have reported about nodes that this cluster's file now declares on other hosts. */
 export function forgetMovedNodes(
   store: ObservationStore,
-  hostOf: (cluster: string, node: string) => string | null,
+  cluster: string,
+  hostOf: (node: string) => string | null,
 ): void {
   for (const [key, received] of store.observations) {
     const { observation } = received;
-    if (isOfOtherHost(observation, hostOf(observation.cluster, observation.node))) forget(store, key, received);
+    if (observation.cluster === cluster && isOfOtherHost(observation, hostOf(observation.node)))
+      forget(store, key, received);
   }
 }
 

@@ -65,18 +65,26 @@ export interface ReadingOn {
   readonly reading: Reading;
 }
 
-/** Computes something, and returns every reading that it used. `compute` must be pure, and read only through its argument. */
+/**
+ * Computes something, and returns every reading that it used. `compute` must be pure, and read only through its argument. Each probe of a
+ * node is read once, however often `compute` asks for it.
+ */
 export function recordReadings<Value>(
   readObservation: ObservationReader,
   compute: (readObservation: ObservationReader) => Value,
 ): { readonly value: Value; readonly readings: readonly ReadingOn[] } {
-  const readings = new Map<string, ReadingOn>();
+  const byNode = new Map<string, ReadingOn[]>();
+  const readings: ReadingOn[] = [];
   const value = compute((node, probe) => {
-    const reading = readObservation(node, probe);
-    readings.set(`${node}/${probe}`, { node, probe, reading });
-    return reading;
+    const ofNode = byNode.get(node) ?? [];
+    for (const earlier of ofNode) if (earlier.probe === probe) return earlier.reading;
+    const made = { node, probe, reading: readObservation(node, probe) };
+    if (ofNode.length === 0) byNode.set(node, ofNode);
+    ofNode.push(made);
+    readings.push(made);
+    return made.reading;
   });
-  return { value, readings: [...readings.values()] };
+  return { value, readings };
 }
 
 /** Reads the same probes again, and returns the readings in the same order. Returns null if one differs in more than its age. */

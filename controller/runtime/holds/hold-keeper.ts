@@ -137,6 +137,15 @@ export class HoldKeeper {
   list = (cluster: string): FoundHold[] =>
     this.#listAll().filter((found) => found.cluster === cluster && !found.hold.isEnded);
 
+  /** The names of a cluster's nodes whose holds are in force. Reads only that cluster's hosts, since the status asks for every cluster. */
+  listHeldNodes(cluster: string): string[] {
+    const nodes = this.#dependencies.clusters.known.get(cluster)?.cluster.nodes ?? [];
+    return [...new Set(nodes.map(({ host }) => host))]
+      .flatMap((host) => listHoldsOn(this.#dependencies, host))
+      .filter((found) => found.cluster === cluster && found.isInForce && !found.hold.isEnded)
+      .flatMap(({ owner }) => owner?.node.name ?? []);
+  }
+
   /** Whether the host's last heartbeat shows a hold that keeps a boot from starting the node. */
   isHeldAtBoot = (cluster: string, { name, host }: { readonly name: string; readonly host: string }): boolean =>
     listHoldsOn(this.#dependencies, host).some(

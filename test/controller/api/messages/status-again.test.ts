@@ -1,5 +1,6 @@
 /** The status keeps what has not changed between two calls. Judged by a status of the same observations that kept nothing. */
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { renewAssessment } from "../../../../controller/api/health/read-health.ts";
 import { statusView } from "../../../../controller/api/messages/status-message.ts";
 import { getNodeTable } from "../../../../controller/api/nodes/node-table.ts";
 import { observationKey, recordObservation } from "../../../../controller/cluster/observations/observation-store.ts";
@@ -127,4 +128,32 @@ test("a large cluster is shown as its slices found it, with true ages, and the n
   beginPass();
   await new Promise(setImmediate);
   expect(readNodes()[9]).toMatchObject({ state: "stopped" });
+});
+
+test("a large fleet is assessed in the background, so that its status reads no probe that only health rules need", async () => {
+  const office = new FakeOffice();
+  const [template] = office.known;
+  const nodes = Object.fromEntries(clusterOf().nodes.map(({ name, roles }) => [name, { roles }]));
+  const known = Array.from({ length: 30 }, (_, i) => ({
+    ...template,
+    cluster: clusterOf(JSON.stringify({ cluster: `bi-${i}`, product: "atscale", nodes })),
+  }));
+  office.clusters = () => known;
+  office.observations = fleetOf({});
+  for (const { cluster } of known) {
+    fleetOf(upWorld(), { cluster: cluster.name }, office.observations);
+    const owned = {
+      strangers: cluster.name === "bi-7" ? [{ path: "/opt/atscale/log/engine.log", owner: "root" }] : [],
+    };
+    fleetOf({ "bi-04": { owned } }, { cluster: cluster.name }, office.observations);
+  }
+  const clock = { now: () => 0, wall: () => WALL, sleep: () => new Promise<void>(() => {}) };
+  void getNodeTable(office).keepCurrent(clock, silentLogger(), new AbortController().signal, (one) =>
+    renewAssessment(office, one, WALL),
+  );
+  await new Promise(setImmediate);
+  const reads = vi.spyOn(office.observations.observations, "get");
+  const { attention = [] } = statusView(office, "", WALL, { summary: true });
+  expect(attention.filter(({ reason }) => reason === "unhealthy")).toMatchObject([{ cluster: "bi-7" }]);
+  expect(reads.mock.calls.filter(([key]) => key.endsWith("/owned"))).toEqual([]);
 });
