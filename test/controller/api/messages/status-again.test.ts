@@ -132,7 +132,7 @@ test("a large cluster is shown as its slices found it, with true ages, and the n
 
 test("a large fleet is assessed in the background, so that its status reads no probe that only health rules need", async () => {
   const office = new FakeOffice();
-  const [template] = office.known;
+  const template = { definition: atscale, text: "", version: 1, warning: "", behind: [] };
   const nodes = Object.fromEntries(clusterOf().nodes.map(({ name, roles }) => [name, { roles }]));
   const known = Array.from({ length: 30 }, (_, i) => ({
     ...template,
